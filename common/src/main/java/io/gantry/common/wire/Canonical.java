@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.crypto.Mac;
@@ -49,13 +50,13 @@ final class Canonical {
      *
      * @param path as received
      * @param query as received; its signature is left out
-     * @param headers the signed ones by lower-case name, in the order in which they are signed
+     * @param headers as {@link #headers} has them
      */
     static String request(
             String method,
             String path,
             @Nullable String query,
-            Map<String, String> headers,
+            String headers,
             String payloadHash) {
         return text(method, path(path), query, headers, payloadHash);
     }
@@ -65,7 +66,7 @@ final class Canonical {
             String method,
             String path,
             @Nullable String query,
-            Map<String, String> headers,
+            String headers,
             String payloadHash) {
         return text(method, path.isEmpty() ? "/" : path, query, headers, payloadHash);
     }
@@ -74,14 +75,31 @@ final class Canonical {
             String method,
             String canonicalPath,
             @Nullable String query,
-            Map<String, String> headers,
+            String headers,
             String payloadHash) {
-        var text = new StringBuilder(512).append(method).append('\n');
-        text.append(canonicalPath).append('\n').append(query(query)).append('\n');
-        headers.forEach(
-                (name, value) -> text.append(name).append(':').append(trim(value)).append('\n'));
-        text.append('\n').append(String.join(";", headers.keySet()));
-        return text.append('\n').append(payloadHash).toString();
+        return method
+                + '\n'
+                + canonicalPath
+                + '\n'
+                + query(query)
+                + '\n'
+                + headers
+                + '\n'
+                + payloadHash;
+    }
+
+    /**
+     * The signed headers with their values, and then their names alone.
+     *
+     * @param values by lower-case name; one that is missing counts as empty
+     */
+    static String headers(SignedHeaders signed, Function<String, @Nullable String> values) {
+        var text = new StringBuilder(512);
+        for (String name : signed.names()) {
+            String value = values.apply(name);
+            text.append(name).append(':').append(value == null ? "" : trim(value)).append('\n');
+        }
+        return text.append('\n').append(signed.text()).toString();
     }
 
     private static String trim(String value) {

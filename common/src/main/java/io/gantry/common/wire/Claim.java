@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param time as sent, in ISO 8601's basic format
  * @param validity how long a presigned URL is good for; null for the header
- * @param headers lower-case names of the signed headers, in their order
  */
 record Claim(
         String accessKey,
@@ -24,11 +23,12 @@ record Claim(
         String time,
         @Nullable Duration validity,
         @Nullable String token,
-        List<String> headers,
+        SignedHeaders headers,
         String signature) {
+    static final int SIGNATURE_DIGITS = 64;
+
     private static final int DAY = 8;
     private static final int TIME = DAY + 8;
-    private static final int SHA_256_BYTES = 32;
     private static final Duration LONGEST = Duration.ofDays(7);
 
     /** Whose key signed, and for what. */
@@ -164,20 +164,34 @@ record Claim(
                             + credential
                             + "'");
         }
-        if (!isTime(time)) {
-            throw incomplete("Date must be in ISO-8601 'basic format'. Got '" + time + "'.");
-        }
         if (!isSignature(signature)) {
             throw incomplete("Signature must be 64 hexadecimal digits.");
         }
-        if (!time.startsWith(found.scope.date())) {
+        checkTime(time, found.scope);
+        SignedHeaders signed = SignedHeaders.parse(headers);
+        return new Claim(found.accessKey, found.scope, time, validity, token, signed, signature);
+    }
+
+    /**
+     * That of another request with the same credential and signed headers.
+     *
+     * @param digits what {@link #isSignature} takes
+     */
+    Claim again(String at, @Nullable String with, String digits) {
+        checkTime(at, scope);
+        return new Claim(accessKey, scope, at, validity, with, headers, digits);
+    }
+
+    private static void checkTime(String time, Scope scope) {
+        if (!isTime(time)) {
+            throw incomplete("Date must be in ISO-8601 'basic format'. Got '" + time + "'.");
+        }
+        if (!time.startsWith(scope.date())) {
             throw new WireException(
                     Kind.INVALID_SIGNATURE,
                     "Date in Credential scope does not match YYYYMMDD from ISO-8601 version of"
                             + " date from HTTP.");
         }
-        List<String> names = List.of(headers.split(";", -1));
-        return new Claim(found.accessKey, found.scope, time, validity, token, names, signature);
     }
 
     private static boolean isDay(String text) {
@@ -202,14 +216,14 @@ record Claim(
     }
 
     /** Looked at in each request, where patterns would take longer than the hash itself. */
-    private static boolean isSignature(String text) {
+    static boolean isSignature(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (!((c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'))) {
                 return false;
             }
         }
-        return text.length() == 2 * SHA_256_BYTES;
+        return text.length() == SIGNATURE_DIGITS;
     }
 
     byte[] signatureBytes() {

@@ -48,6 +48,8 @@ public final class Hash {
         try {
             Mac mac = Mac.getInstance(HMAC);
             mac.init(new SecretKeySpec(key, HMAC));
+            // Hashes the padded key now, which each copy would do otherwise.
+            mac.update(new byte[0]);
             return mac;
         } catch (GeneralSecurityException everyPlatformHasIt) {
             throw new AssertionError(everyPlatformHasIt);

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +35,7 @@ public final class SigV4 implements Authentication {
 
     private final Keys secrets;
     private final Clock clock;
+    private final KnownClaims claims = new KnownClaims();
     private final Map<KeyName, Mac> keys = new ConcurrentHashMap<>();
 
     /** The latest time that a request bore: others of the same second have the same. */
@@ -97,7 +97,7 @@ public final class SigV4 implements Authentication {
 
     /** The signer of a request. Throws a {@link WireException} unless the signature is right. */
     public Identity verify(HttpRequest request) {
-        Claim claim = Claim.of(request);
+        Claim claim = claims.of(request);
         checkTime(claim);
         checkSignedHeaders(claim, request);
         Key found = secrets.find(claim.accessKey(), claim.token());
@@ -171,19 +171,16 @@ public final class SigV4 implements Authentication {
     }
 
     private static void checkSignedHeaders(Claim claim, HttpRequest request) {
-        if (!claim.headers().contains("host")) {
+        if (!claim.headers().names().contains("host")) {
             throw invalid("'Host' must be a 'SignedHeader' in the AWS Authorization.");
         }
-        if (request.header("x-amz-target") != null && !claim.headers().contains("x-amz-target")) {
+        if (request.header("x-amz-target") != null
+                && !claim.headers().names().contains("x-amz-target")) {
             throw invalid("'x-amz-target' must be a 'SignedHeader' in the AWS Authorization.");
         }
     }
 
     private static String canonical(Claim claim, HttpRequest request) {
-        Map<String, String> headers = LinkedHashMap.newLinkedHashMap(claim.headers().size());
-        for (String name : claim.headers()) {
-            headers.put(name, Objects.requireNonNullElse(request.header(name), ""));
-        }
         String body = Hash.sha256(request.body());
         String claimed = request.header("x-amz-content-sha256");
         // The claimed hash is signed in any case, so a client may choose not to cover the body.
@@ -195,7 +192,7 @@ public final class SigV4 implements Authentication {
                 request.method(),
                 request.path(),
                 request.query(),
-                headers,
+                Canonical.headers(claim.headers(), request.headers()),
                 claimed != null ? claimed : body);
     }
 

@@ -54,10 +54,12 @@ public final class SigV4Signer {
         var scope = new Scope(time.substring(0, 8), region, service);
         String path = Objects.requireNonNullElse(uri.getRawPath(), "");
         String query = uri.getRawQuery();
+        SignedHeaders names = SignedHeaders.of(signed.keySet());
+        String lines = Canonical.headers(names, signed::get);
         String canonical =
                 service.equals("s3")
-                        ? Canonical.s3Request(method, path, query, signed, payloadHash)
-                        : Canonical.request(method, path, query, signed, payloadHash);
+                        ? Canonical.s3Request(method, path, query, lines, payloadHash)
+                        : Canonical.request(method, path, query, lines, payloadHash);
         byte[] signature = scope.signature(scope.key(secret), time, canonical);
         added.put(
                 "Authorization",
@@ -66,7 +68,7 @@ public final class SigV4Signer {
                                 Canonical.ALGORITHM,
                                 accessKey,
                                 scope,
-                                String.join(";", signed.keySet()),
+                                names.text(),
                                 HexFormat.of().formatHex(signature)));
         return added;
     }

@@ -80,7 +80,7 @@ public final class Violations {
     }
 
     private void members(Structure structure, Object owner, @Nullable Path path) {
-        for (Member member : structure.members().values()) {
+        for (Member member : structure.written()) {
             Object value = member.value(owner);
             Constraint constraint = member.constraint();
             if (value != null) {

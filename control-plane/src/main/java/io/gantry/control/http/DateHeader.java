@@ -1,5 +1,6 @@
 package io.gantry.control.http;
 
+import io.vertx.core.http.HttpHeaders;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -10,14 +11,14 @@ final class DateHeader {
 
     private DateHeader() {}
 
-    private record Second(long number, String text) {}
+    private record Second(long number, CharSequence text) {}
 
-    static String now() {
+    static CharSequence now() {
         Instant now = Instant.now();
         Second known = latest;
         if (known.number() != now.getEpochSecond()) {
             String text = DateTimeFormatter.RFC_1123_DATE_TIME.format(now.atOffset(ZoneOffset.UTC));
-            known = new Second(now.getEpochSecond(), text);
+            known = new Second(now.getEpochSecond(), HttpHeaders.createOptimized(text));
             latest = known;
         }
         return known.text();

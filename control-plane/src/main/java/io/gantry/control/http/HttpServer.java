@@ -7,12 +7,13 @@ import io.gantry.control.operator.OperatorApi;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
-import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
@@ -30,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,10 +117,10 @@ public final class HttpServer implements AutoCloseable {
                 port == 0
                         ? SocketAddress.sharedRandomPort(1, host)
                         : SocketAddress.inetSocketAddress(port, host);
+        // Vert.x gives each its own event loop, and connections to one after the other.
+        Supplier<Deployable> listeners = () -> _ -> listen(options, address);
         try {
-            vertx.deployVerticle(
-                            () -> new Listener(options, address),
-                            new DeploymentOptions().setInstances(EVENT_LOOPS))
+            vertx.deployVerticle(listeners, new DeploymentOptions().setInstances(EVENT_LOOPS))
                     .await(10, TimeUnit.SECONDS);
         } catch (TimeoutException timeout) {
             throw new IllegalStateException("cannot listen on " + host + ':' + port, timeout);
@@ -129,22 +131,10 @@ public final class HttpServer implements AutoCloseable {
         return servers.element().actualPort();
     }
 
-    /** Vert.x gives each its own event loop, and connections to one after the other. */
-    private final class Listener extends VerticleBase {
-        private final HttpServerOptions options;
-        private final SocketAddress address;
-
-        private Listener(HttpServerOptions options, SocketAddress address) {
-            this.options = options;
-            this.address = address;
-        }
-
-        @Override
-        public Future<?> start() {
-            var server = vertx.createHttpServer(options).requestHandler(HttpServer.this::handle);
-            servers.add(server);
-            return server.listen(address);
-        }
+    private Future<?> listen(HttpServerOptions options, SocketAddress address) {
+        var server = vertx.createHttpServer(options).requestHandler(this::handle);
+        servers.add(server);
+        return server.listen(address);
     }
 
     private void handle(HttpServerRequest request) {
@@ -165,7 +155,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private static long declaredLength(HttpServerRequest request) {
-        String length = request.getHeader("content-length");
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         try {
             return length == null ? 0 : Long.parseLong(length);
         } catch (NumberFormatException malformed) {
@@ -314,9 +304,9 @@ public final class HttpServer implements AutoCloseable {
             return;
         }
         response.setStatusCode(reply.status());
-        response.putHeader("content-type", reply.contentType());
+        response.putHeader(HttpHeaders.CONTENT_TYPE, reply.contentType());
         // Clients correct their clocks by it.
-        response.putHeader("date", DateHeader.now());
+        response.putHeader(HttpHeaders.DATE, DateHeader.now());
         reply.headers().forEach(response::putHeader);
         ByteBuf body = body(reply);
         response.end(BufferInternal.buffer(body))
