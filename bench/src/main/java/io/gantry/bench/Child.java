@@ -1,5 +1,6 @@
 package io.gantry.bench;
 
+import io.gantry.control.HeapGrowth;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -50,6 +51,7 @@ final class Child {
 
     /** The process's side: answers until nobody asks any more. */
     static void serve(Servant servant) throws Exception {
+        HeapGrowth.whenBusy();
         var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             System.out.println(ANSWER + servant.answer(List.of(line.split(" ", -1))));

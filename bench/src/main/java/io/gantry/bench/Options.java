@@ -1,5 +1,6 @@
 package io.gantry.bench;
 
+import io.gantry.control.HeapGrowth;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +50,8 @@ final class Options {
 
     /** A place for the files and processes of a benchmark. */
     Scratch scratch() throws IOException {
+        // This process has the options of a node too, and makes the load.
+        HeapGrowth.whenBusy();
         String home = System.getenv("GANTRY_HOME");
         Path usual = Path.of(home == null ? System.getProperty("java.io.tmpdir") : home);
         return Scratch.in(directory == null ? usual : directory);

@@ -59,11 +59,12 @@ final class PlacementMember {
         int own = first + RaftGroup.NODES + Integer.parseInt(id.substring(1));
         var config = RaftConfig.of(id, RaftMember.peers(first), Path.of(arguments[0]));
         try (RaftNode node = RaftNode.start(config);
-                var store = HazelcastLiveStore.start("benchmark", "127.0.0.1", own, live);
+                var store = HazelcastLiveStore.of("benchmark", "127.0.0.1", own, live);
                 var leader = new LoopThread("leader");
                 var patrol = new LoopThread("patrol");
                 var sessions = new LoopThread("sessions");
                 var webhooks = new HttpWebhooks()) {
+            store.join();
             var logic =
                     NodeLogic.start(
                             new Surroundings(

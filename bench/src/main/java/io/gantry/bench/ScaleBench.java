@@ -33,7 +33,7 @@ final class ScaleBench implements Callable<Integer> {
     /**
      * What lives long needs the room; by default a third of the heap would be for what does not.
      */
-    private static final String YOUNG = "-Xmn128m";
+    private static final String YOUNG = "-XX:MaxNewSize=128m";
 
     private static final int FILES_OF_A_NODE = 500;
     private static final double BYTES_OF_A_MIB = 1 << 20;

@@ -106,7 +106,7 @@ public final class ControlPlane implements AutoCloseable {
         RaftNode raft = closing.on(RaftNode.start(raftConfig(config, joins), events.witness()));
         HazelcastLiveStore live =
                 closing.on(
-                        HazelcastLiveStore.start(
+                        HazelcastLiveStore.of(
                                 "gantry",
                                 self.host(),
                                 self.livePort(),
@@ -233,6 +233,8 @@ public final class ControlPlane implements AutoCloseable {
         closing.on(streams);
         // First of all: until the listener closes, requests are served as by any follower.
         closing.on(raft.handover()::leave);
+        // Only now, as requests do without it.
+        live.join();
         log.atInfo()
                 .addKeyValue("node", config.node())
                 .addKeyValue("url", config.publicUrl())

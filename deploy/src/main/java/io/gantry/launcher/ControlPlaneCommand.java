@@ -4,6 +4,7 @@ import io.gantry.common.config.Settings;
 import io.gantry.common.disk.DiskException;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.HeapGrowth;
 import io.gantry.control.raft.RemovedException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ final class ControlPlaneCommand implements Callable<Integer> {
         Foreground.applyLogLevel(settings);
         Foreground.followClockOffset(settings);
         ControlPlaneConfig read = ControlPlaneConfig.from(settings);
+        HeapGrowth.whenBusy();
         try {
             return Foreground.run("control-plane", () -> start(read));
         } catch (Failure failure) {

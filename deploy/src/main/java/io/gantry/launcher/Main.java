@@ -1,6 +1,7 @@
 package io.gantry.launcher;
 
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -29,7 +30,11 @@ public final class Main {
         }
         Path config = configured ? Path.of(arguments[2]) : null;
         return switch (arguments[0]) {
-            case "control-plane" -> new ControlPlaneCommand(config);
+            case "control-plane" -> {
+                // Ratis would wait a tenth of a second for it; now there is a processor to spare.
+                Thread.ofPlatform().daemon().start(ManagementFactory::getPlatformMBeanServer);
+                yield new ControlPlaneCommand(config);
+            }
             case "worker" -> new WorkerCommand(config);
             default -> null;
         };

@@ -60,14 +60,14 @@ public final class HazelcastLiveStore implements LiveStore {
     }
 
     /**
-     * Begins to join the other nodes.
+     * One that has not begun to {@link #join}.
      *
      * @param cluster nodes of another name do not mix
      * @param host name or address to listen on
      * @param port listened on, exactly
      * @param members {@code host:port} of all nodes
      */
-    public static HazelcastLiveStore start(
+    public static HazelcastLiveStore of(
             String cluster, String host, int port, List<String> members) {
         var config = new Config();
         config.setClusterName(cluster);
@@ -84,6 +84,9 @@ public final class HazelcastLiveStore implements LiveStore {
         config.setProperty("hazelcast.max.join.seconds", "30");
         config.setProperty("hazelcast.max.no.heartbeat.seconds", "10");
         config.setProperty("hazelcast.graceful.shutdown.max.wait", "1");
+        // Nobody reads what these would gather every few seconds.
+        config.setProperty("hazelcast.health.monitoring.level", "OFF");
+        config.getMetricsConfig().setEnabled(false);
         config.getJetConfig().setEnabled(false);
         var network = config.getNetworkConfig();
         network.setPort(port).setPortAutoIncrement(false);
@@ -93,9 +96,12 @@ public final class HazelcastLiveStore implements LiveStore {
         config.addMapConfig(volatileMap("heartbeat"));
         config.addMapConfig(volatileMap("utilisation"));
         config.addMapConfig(volatileMap("health").setTimeToLiveSeconds(HEALTH_KEPT_SECONDS));
-        var store = new HazelcastLiveStore(config, host);
-        Thread.ofPlatform().daemon().name("live-join").start(store::join);
-        return store;
+        return new HazelcastLiveStore(config, host);
+    }
+
+    /** Begins to join the other nodes, which keeps a processor busy for a while. Call it once. */
+    public void join() {
+        Thread.ofPlatform().daemon().name("live-join").start(this::joinUntilDone);
     }
 
     /**
@@ -108,7 +114,7 @@ public final class HazelcastLiveStore implements LiveStore {
         config.getNetworkConfig().getJoin().getTcpIpConfig().setMembers(members);
     }
 
-    private void join() {
+    private void joinUntilDone() {
         while (!closed) {
             try {
                 listenOn(InetAddress.getByName(host).getHostAddress());

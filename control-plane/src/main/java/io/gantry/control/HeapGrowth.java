@@ -1,0 +1,48 @@
+package io.gantry.control;
+
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Gives a process that has become busy a larger young generation. Nodes begin with a small one
+ * ({@code jvm/control-plane.args}), since garbage fills whatever there is. The serial collector
+ * changes its size only in a full collection, and has none before the old generation has reached
+ * its limit; so one is asked for, once, while little is alive and it is short.
+ */
+public final class HeapGrowth {
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
+
+    /** Collections between two looks; a node has fewer in its whole start. */
+    private static final int BUSY = 40;
+
+    private static final AtomicBoolean WATCHING = new AtomicBoolean();
+
+    private HeapGrowth() {}
+
+    /** Watches this process from now on, unless that is done already. */
+    public static void whenBusy() {
+        if (WATCHING.compareAndSet(false, true)) {
+            Thread.ofPlatform().daemon().name("heap-growth").start(HeapGrowth::watch);
+        }
+    }
+
+    private static void watch() {
+        long before;
+        long now = 0;
+        do {
+            before = now;
+            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+            now = collections();
+        } while (now - before < BUSY);
+        System.gc();
+    }
+
+    private static long collections() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
+    }
+}
