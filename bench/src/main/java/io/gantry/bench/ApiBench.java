@@ -25,12 +25,13 @@ import picocli.CommandLine.Spec;
         })
 final class ApiBench implements Callable<Integer> {
     private static final List<Integer> CONNECTIONS = List.of(1, 16, 64);
+    private static final Set<String> WRITES = Set.of("RegisterTaskDefinition", "RunTask");
 
     /**
      * What RunTask starts stays, tens of thousands of tasks. They are to find room, while what
      * lives for one call has as much as by default.
      */
-    private static final List<String> ROOM = List.of("-Xmx2g", "-Xmn170m");
+    private static final List<String> ROOM = List.of("-Xmx2g", "-XX:MaxNewSize=170m");
 
     @Mixin private Options options = new Options();
 
@@ -89,7 +90,7 @@ final class ApiBench implements Callable<Integer> {
         }
         try (Scratch scratch = options.scratch()) {
             Node node = new Node(scratch, "node", ROOM);
-            int port = Scratch.freePorts(2);
+            int port = Scratch.freePorts(3);
             Child bare =
                     scratch.start(
                             "bare", BareServer.class, List.of(), List.of(String.valueOf(port)));
@@ -117,29 +118,36 @@ final class ApiBench implements Callable<Integer> {
     private void measure(Node node, Child bare, int port, List<ApiRequest> calls) throws Exception {
         var ours = new Server(node.process(), node.api().port());
         var theirs = new Server(bare.process(), port);
-        var checking = new Server(bare.process(), port + 1);
-        for (ApiRequest call : calls) {
-            ours.loaded(call, 64, options.time()).warmUp();
-        }
-        theirs.loaded(calls.getFirst(), 64, options.time()).warmUp();
-        checking.loaded(calls.getFirst(), 64, options.time()).warmUp();
         Report report = options.report("api", "a bare Vert.x server");
         for (ApiRequest call : calls) {
             try (var connection = new HttpConnection(ours.port())) {
                 int length = connection.ask(call.signed(ours.port())).length;
                 bare.ask(String.valueOf(length));
             }
+            boolean writes = WRITES.contains(call.operation());
+            ours.loaded(call, 64, options.time())
+                    .warmUp(writes ? Contender.MOSTLY_COMPILED : Contender.COMPILED);
+            theirs.loaded(call, 64, options.time()).warmUp(Contender.COMPILED);
             for (int connections : CONNECTIONS) {
                 report.compare(
                         "%s, connections: %d".formatted(call.operation(), connections),
                         ours.loaded(call, connections, options.time()),
                         theirs.loaded(call, connections, options.time()));
             }
-            report.compare(
-                    "the bare server that checks signatures: 64",
-                    checking.loaded(call, 64, options.time()),
-                    theirs.loaded(call, 64, options.time()));
+            if (!writes) {
+                compareLeast(report, "bare, but checks signatures", call, theirs, port + 1);
+                compareLeast(
+                        report, "bare, but checks them where it may wait", call, theirs, port + 2);
+            }
         }
         report.end();
+    }
+
+    /** What the bare server loses on a port where it does a part of what any node has to. */
+    private void compareLeast(Report report, String what, ApiRequest call, Server bare, int port)
+            throws Exception {
+        Contender least = new Server(bare.process(), port).loaded(call, 64, options.time());
+        least.warmUp(Contender.COMPILED);
+        report.compare(what + ": 64", least, bare.loaded(call, 64, options.time()));
     }
 }

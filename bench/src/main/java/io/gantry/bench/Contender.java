@@ -1,5 +1,6 @@
 package io.gantry.bench;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
@@ -9,7 +10,11 @@ import java.util.List;
  * @param processes that do it; what they use is counted
  */
 record Contender(List<Process> processes, Work work) {
-    private static final double NOT_FASTER = 1.03;
+    /** Of processor time, what still goes into compiling when that hardly shows any more. */
+    static final double COMPILED = 0.04;
+
+    /** The same for work that is too slow, or leaves too much behind, to be done until then. */
+    static final double MOSTLY_COMPILED = 0.15;
 
     /** Does some work, and tells how that went. */
     interface Work {
@@ -30,14 +35,28 @@ record Contender(List<Process> processes, Work work) {
         return new Run(measured, used / 1e3 / Math.max(1, measured.calls()));
     }
 
-    /** Works until it gets no faster: for a while, compilers take a third of the processors. */
-    void warmUp() throws Exception {
-        double fastest = 0;
-        double latest = run().measured().perSecond();
-        while (latest > fastest * NOT_FASTER) {
-            fastest = latest;
-            latest = run().measured().perSecond();
+    /**
+     * Works until its code is compiled, which takes minutes while the processors are busy. That it
+     * gets no faster does not tell: one run differs from the next by more than it gains.
+     *
+     * @param share of the processor time that may still go into compiling, from 0 to 1
+     */
+    void warmUp(double share) throws Exception {
+        boolean compiling = true;
+        while (compiling) {
+            long used = cpuNanos();
+            double compiled = compilingMillis();
+            work.measure();
+            compiling = compilingMillis() - compiled > share * (cpuNanos() - used) / 1e6;
         }
+    }
+
+    private double compilingMillis() throws IOException {
+        double millis = 0;
+        for (Process process : processes) {
+            millis += new NodeThreads(process).compilingMillis();
+        }
+        return millis;
     }
 
     private long cpuNanos() {

@@ -24,6 +24,8 @@ import picocli.CommandLine.Option;
         })
 final class FootprintBench implements Callable<Integer> {
     private static final int MACHINES = 1_000;
+    private static final List<Double> NODE_MILLIS = List.of(1_200.0);
+    private static final List<Double> NODE_MIB = List.of(160.0);
 
     @Mixin private Options options = new Options();
 
@@ -35,6 +37,7 @@ final class FootprintBench implements Callable<Integer> {
 
     private final List<Double> nodeServes = new ArrayList<>();
     private final List<Double> nodeIdle = new ArrayList<>();
+    private final List<Double> nodeCache = new ArrayList<>();
     private final List<Double> workerServes = new ArrayList<>();
     private final List<Double> workerIdle = new ArrayList<>();
 
@@ -48,35 +51,28 @@ final class FootprintBench implements Callable<Integer> {
         }
         try (Scratch scratch = options.scratch()) {
             Node node = start(scratch);
-            report.add("a node serves after", "ms", nodeServes, List.of(1_200.0));
-            report.add("its memory, idle", "MiB", nodeIdle, List.of(160.0));
+            report.add("a node serves after", "ms", nodeServes, NODE_MILLIS);
+            report.add("its memory, idle", "MiB", nodeIdle, NODE_MIB);
+            report.add("of which the cache of its classes", "MiB", nodeCache, List.of());
             report.add("a worker is connected after", "ms", workerServes, List.of(800.0));
             report.add("its memory, idle", "MiB", workerIdle, List.of(90.0));
-            addLeast(scratch, report);
+            addUncached(scratch, report);
             fill(node, report);
         }
         report.end();
         return 0;
     }
 
-    /** What nobody could get below with the same libraries. */
-    private void addLeast(Scratch scratch, Report report) throws IOException {
-        List<Double> node = List.of(least(scratch, "control-plane", "node"));
-        report.add("Ratis, Hazelcast and Vert.x alone, idle", "MiB", node, List.of());
-        List<Double> worker = List.of(least(scratch, "worker", "worker"));
-        report.add("Vert.x alone, idle", "MiB", worker, List.of());
-    }
-
-    private static double least(Scratch scratch, String kind, String what) throws IOException {
-        List<String> command = Program.command(kind, List.of("-XX:AOTMode=off"));
-        command.set(command.indexOf("-jar"), "-cp");
-        String port = String.valueOf(Scratch.freePorts(3));
-        String directory = scratch.file(what + "-alone").toString();
-        command.addAll(List.of(Libraries.class.getName(), what, directory, port));
-        Process alone = scratch.start(what + "-alone", command);
-        double memory = new Memory(alone).settled();
-        alone.destroyForcibly().onExit().join();
-        return memory;
+    /** The cache holds all classes that a node ever needs; without it, it loads them one by one. */
+    private static void addUncached(Scratch scratch, Report report) throws IOException {
+        long began = System.nanoTime();
+        Node node = new Node(scratch, "uncached", List.of("-XX:AOTMode=off"));
+        node.await();
+        double serves = Measured.millisSince(began);
+        double memory = new Memory(node.process()).settled();
+        node.process().destroyForcibly().onExit().join();
+        report.add("a node without that cache serves after", "ms", List.of(serves), NODE_MILLIS);
+        report.add("its memory, idle", "MiB", List.of(memory), NODE_MIB);
     }
 
     private Node start(Scratch scratch) throws IOException {
@@ -85,6 +81,7 @@ final class FootprintBench implements Callable<Integer> {
         node.await();
         nodeServes.add(Measured.millisSince(began));
         nodeIdle.add(new Memory(node.process()).settled());
+        nodeCache.add(new Memory(node.process()).mapped(".aot"));
         node.api().ask(new ApiRequest("CreateCluster", new JsonObject()));
         began = System.nanoTime();
         Process worker = worker(scratch, node);

@@ -20,6 +20,11 @@ record Measured(long calls, double perSecond, double p50Millis, double p99Millis
                 percentile(sorted, 99));
     }
 
+    /** The same where each call stands for so many, which have all taken as long as it. */
+    Measured times(int each) {
+        return new Measured(calls * each, perSecond * each, p50Millis, p99Millis);
+    }
+
     /** Milliseconds since {@link System#nanoTime} said so much. */
     static double millisSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e6;

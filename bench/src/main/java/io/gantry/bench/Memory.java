@@ -35,7 +35,21 @@ record Memory(Process process) {
         throw new IOException("process " + process.pid() + " has ended");
     }
 
-    /** The same once it takes no more. */
+    /** Mebibytes of these that are mapped from files whose names end so. */
+    double mapped(String ending) throws IOException {
+        long kib = 0;
+        boolean counted = false;
+        for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/smaps"))) {
+            counted |= line.endsWith(ending);
+            if (counted && line.startsWith("Rss:")) {
+                kib += Long.parseLong(line.replaceAll("[^0-9]", ""));
+                counted = false;
+            }
+        }
+        return kib / KIB_PER_MIB;
+    }
+
+    /** What is {@link #resident} once it takes no more. */
     double settled() throws IOException {
         double most = 0;
         for (int steady = 0; steady < STEADY; steady++) {

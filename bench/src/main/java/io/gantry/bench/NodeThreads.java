@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What the threads of a JVM do. */
@@ -24,22 +25,31 @@ record NodeThreads(Process process) {
      * minutes after much has happened, whatever happens then.
      */
     double workMillis() throws IOException {
+        return millis(name -> !name.contains(COMPILER));
+    }
+
+    /** Milliseconds of processor time that have gone into compiling; none of what is no JVM. */
+    double compilingMillis() throws IOException {
+        return millis(name -> name.contains(COMPILER));
+    }
+
+    private double millis(Predicate<String> counted) throws IOException {
         List<Path> threads;
         try (Stream<Path> all = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
             threads = all.toList();
         }
         double sum = 0;
         for (Path thread : threads) {
-            sum += workMillis(thread);
+            sum += millis(thread, counted);
         }
         return sum;
     }
 
-    private static double workMillis(Path thread) {
+    private static double millis(Path thread, Predicate<String> counted) {
         try {
             String line = Files.readString(thread.resolve("stat"), StandardCharsets.UTF_8);
             int name = line.lastIndexOf(')');
-            if (line.substring(0, name).contains(COMPILER)) {
+            if (!counted.test(line.substring(0, name))) {
                 return 0;
             }
             String[] fields = line.substring(name + 2).split(" ", -1);

@@ -1,6 +1,5 @@
 package io.gantry.bench;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -25,8 +24,10 @@ final class RaftBench implements Callable<Integer> {
     private static final List<Integer> OUTSTANDING = List.of(1, 64, 512, 4_096);
     private static final Duration WARM_UP = Duration.ofSeconds(5);
 
-    /** So little of that time may go into it in the end. */
-    private static final Duration COMPILING = Duration.ofMillis(500);
+    /** Callers that each submit a burst of writes before they wait for any. */
+    private static final int BURSTING = 4;
+
+    static final int BURST = 1_000;
 
     @Mixin private Options options = new Options();
 
@@ -42,8 +43,8 @@ final class RaftBench implements Callable<Integer> {
             var etcd = new Etcd(scratch);
             try (EtcdClient leader = etcd.connect(true);
                     EtcdClient follower = etcd.connect(false)) {
-                var atLeader = new Pair(group, group.member(true), etcd, leader);
-                var atFollower = new Pair(group, group.member(false), etcd, follower);
+                var atLeader = new Pair(group, true, etcd, leader);
+                var atFollower = new Pair(group, false, etcd, follower);
                 atLeader.warmUp();
                 atFollower.warmUp();
                 Report report = options.report("raft", peer);
@@ -53,9 +54,10 @@ final class RaftBench implements Callable<Integer> {
                         atFollower.compare(report, verb, "follower", outstanding, options.time());
                     }
                 }
+                atLeader.compareBursts(report, options.time());
                 RaftGroup least = RaftGroup.start(scratch, RatisMember.class, 1, List.of());
-                var ratis = new Pair(least, least.member(true), etcd, leader);
-                ratis.compile(ratis.ours("writes", 1, WARM_UP));
+                var ratis = new Pair(least, true, etcd, leader);
+                ratis.ours("writes", 1, WARM_UP).warmUp(Contender.MOSTLY_COMPILED);
                 report.compare(
                         "a single write of Ratis alone",
                         ratis.ours("writes", 1, options.time()),
@@ -67,29 +69,25 @@ final class RaftBench implements Callable<Integer> {
     }
 
     /** Those who do the same in each of the groups. */
-    private record Pair(RaftGroup group, Child node, Etcd etcd, EtcdClient client) {
+    private record Pair(RaftGroup group, boolean atLeader, Etcd etcd, EtcdClient client) {
 
         /** Many at the same time go other ways than one alone. */
         void warmUp() throws Exception {
             for (String verb : List.of("writes", "reads")) {
                 for (int outstanding : List.of(OUTSTANDING.getLast(), OUTSTANDING.getFirst())) {
-                    compile(ours(verb, outstanding, WARM_UP));
-                    theirs(verb, outstanding, WARM_UP).warmUp();
+                    ours(verb, outstanding, WARM_UP).warmUp(Contender.MOSTLY_COMPILED);
+                    theirs(verb, outstanding, WARM_UP).run();
                 }
             }
         }
 
-        /** Compilers of three nodes take most of two processors, for minutes after they began. */
-        private void compile(Contender ours) throws Exception {
-            long before;
-            do {
-                before = compiledMillis();
-                ours.run();
-            } while (compiledMillis() - before > COMPILING.toMillis());
-        }
-
-        private long compiledMillis() throws IOException {
-            return Long.parseLong(node.ask("compiled"));
+        /** The same writes without a thread for each, which takes a good part of their time. */
+        void compareBursts(Report report, Duration time) throws Exception {
+            ours("bursts", BURSTING, WARM_UP).warmUp(Contender.COMPILED);
+            report.compare(
+                    "writes at the leader, %d bursts of %d".formatted(BURSTING, BURST),
+                    ours("bursts", BURSTING, time),
+                    theirs("writes", BURSTING * BURST, time));
         }
 
         void compare(Report report, String verb, String where, int outstanding, Duration time)
@@ -102,7 +100,9 @@ final class RaftBench implements Callable<Integer> {
 
         private Contender ours(String verb, int outstanding, Duration time) {
             String line = verb + ' ' + outstanding + ' ' + time.toMillis();
-            return new Contender(group.processes(), () -> Measured.parse(node.ask(line)));
+            // Another node may lead after the processors have been overrun.
+            return new Contender(
+                    group.processes(), () -> Measured.parse(group.member(atLeader).ask(line)));
         }
 
         private Contender theirs(String verb, int outstanding, Duration time) {

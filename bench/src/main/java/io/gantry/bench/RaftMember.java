@@ -5,12 +5,13 @@ import io.gantry.control.core.state.AccountSetting;
 import io.gantry.control.raft.RaftConfig;
 import io.gantry.control.raft.RaftConfig.Peer;
 import io.gantry.control.raft.RaftNode;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** One process of {@link RaftBench}: a node of the replicated log, and those who use it there. */
 final class RaftMember {
@@ -40,27 +41,29 @@ final class RaftMember {
     private String answer(List<String> words) throws Exception {
         return switch (words.getFirst()) {
             case "leads" -> String.valueOf(node.role().leading());
-            case "compiled" -> String.valueOf(compiledMillis());
-            case "writes" -> load(words, this::write);
-            case "reads" -> load(words, this::read);
+            case "writes" -> load(words, () -> write().get()).print();
+            case "bursts" -> load(words, this::burst).times(RaftBench.BURST).print();
+            case "reads" -> load(words, this::read).print();
             default -> throw new IllegalArgumentException(words.toString());
         };
     }
 
-    static long compiledMillis() {
-        return ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
-    }
-
     /** Lets so many callers work for so long, as the line says. */
-    static String load(List<String> words, Load.Call call) throws Exception {
+    static Measured load(List<String> words, Load.Call call) throws Exception {
         Duration time = Duration.ofMillis(Long.parseLong(words.get(2)));
-        return Load.run(Integer.parseInt(words.get(1)), time, call).print();
+        return Load.run(Integer.parseInt(words.get(1)), time, call);
     }
 
-    private void write() throws Exception {
+    private void burst() throws Exception {
+        for (Future<?> each : Stream.generate(this::write).limit(RaftBench.BURST).toList()) {
+            each.get();
+        }
+    }
+
+    private Future<?> write() {
         int number = ThreadLocalRandom.current().nextInt(RaftBench.KEYS);
         var key = new AccountSetting.Key("benchmark", RaftBench.key(number));
-        node.submit(new Command.PutAccountSetting(new AccountSetting(key, RaftBench.VALUE))).get();
+        return node.submit(new Command.PutAccountSetting(new AccountSetting(key, RaftBench.VALUE)));
     }
 
     private void read() throws Exception {

@@ -55,7 +55,7 @@ final class RatisMember {
     }
 
     /** Starts a node with a directory of its own. */
-    static RaftServer start(Path directory, RaftPeer self, List<RaftPeer> peers)
+    private static RaftServer start(Path directory, RaftPeer self, List<RaftPeer> peers)
             throws IOException {
         RaftServer server =
                 RaftServer.newBuilder()
@@ -89,8 +89,7 @@ final class RatisMember {
     private String answer(List<String> words) throws Exception {
         return switch (words.getFirst()) {
             case "leads" -> String.valueOf(server.getDivision(GROUP).getInfo().isLeaderReady());
-            case "compiled" -> String.valueOf(RaftMember.compiledMillis());
-            case "writes" -> RaftMember.load(words, this::write);
+            case "writes" -> RaftMember.load(words, this::write).print();
             default -> throw new IllegalArgumentException(words.toString());
         };
     }
