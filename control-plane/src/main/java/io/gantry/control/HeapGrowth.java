@@ -16,7 +16,7 @@ public final class HeapGrowth {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
 
     /** Collections between two looks; a node has fewer in its whole start. */
-    private static final int BUSY = 40;
+    private static final int BUSY = 20;
 
     private static final AtomicBoolean WATCHING = new AtomicBoolean();
 
