@@ -68,15 +68,17 @@ final class Node {
 
     /** Returns once it has answered a request. */
     void await() {
-        Scratch.await("a node that serves", () -> serves() ? this : null);
+        byte[] request = new ApiRequest("DescribeClusters", new JsonObject()).signed(api.port());
+        Scratch.await("a node that serves", () -> serves(request) ? this : null);
     }
 
-    private boolean serves() {
+    /** Asks once: to ask again at once would take a processor from the node that starts. */
+    private boolean serves(byte[] request) {
         if (!process.isAlive()) {
             throw new IllegalStateException("the node has ended");
         }
-        try {
-            api.ask(new ApiRequest("DescribeClusters", new JsonObject()));
+        try (var connection = new HttpConnection(api.port())) {
+            connection.ask(request);
             return true;
         } catch (IOException starting) {
             return false;
