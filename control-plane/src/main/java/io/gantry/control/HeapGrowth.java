@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 public final class HeapGrowth {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
 
-    /** Collections between two looks; a node has fewer in its whole start. */
-    private static final int BUSY = 20;
+    /** Collections between two looks; a start has fewer, also one without a cache of classes. */
+    private static final int BUSY = 40;
 
     private static final AtomicBoolean WATCHING = new AtomicBoolean();
 

@@ -1,0 +1,57 @@
+package io.gantry.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.control.HeapGrowth;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** How a heap grows is up to the JVM and its options, so this takes a process with a node's. */
+class HeapGrowthTest {
+    private static final int MIB = 1 << 20;
+
+    @Test
+    void theYoungGenerationBeginsSmallAndGrowsWithWork() throws Exception {
+        Process busy =
+                new ProcessBuilder(
+                                Distribution.java().toString(),
+                                "@" + Path.of("src/main/dist/jvm/control-plane.args"),
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Busy.class.getName())
+                        .start();
+        try {
+            assertThat(busy.waitFor(1, TimeUnit.MINUTES)).as("it has grown").isTrue();
+            assertThat(busy.exitValue()).isZero();
+            assertThat(Long.parseLong(busy.inputReader().readLine())).isLessThan(10L * MIB);
+        } finally {
+            busy.destroyForcibly();
+        }
+    }
+
+    /** Prints how much room new objects have, and makes garbage until that is much more. */
+    static final class Busy {
+        /** As much as a node that has just begun. */
+        static final byte[] ALIVE = new byte[20 * MIB];
+
+        static volatile byte[] garbage = {};
+
+        private Busy() {}
+
+        public static void main(String[] arguments) {
+            MemoryPoolMXBean eden =
+                    ManagementFactory.getMemoryPoolMXBeans().stream()
+                            .filter(pool -> pool.getName().contains("Eden"))
+                            .findFirst()
+                            .orElseThrow();
+            System.out.println(eden.getUsage().getCommitted());
+            HeapGrowth.whenBusy();
+            while (eden.getUsage().getCommitted() < 64L * MIB) {
+                garbage = new byte[10_000];
+            }
+        }
+    }
+}
