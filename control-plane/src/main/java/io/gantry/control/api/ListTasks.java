@@ -80,14 +80,14 @@ final class ListTasks implements JsonAnswer {
     }
 
     /** The filters apart from those that may be said in two ways. */
-    private static List<@Nullable String> filters(ListTasksRequest request) {
-        return Arrays.<@Nullable String>asList(
-                request.containerInstance(),
-                request.family(),
-                request.startedBy(),
-                request.serviceName(),
-                request.launchTypeAsString(),
-                request.daemonName());
+    private static String filters(ListTasksRequest request) {
+        return request.toBuilder()
+                .nextToken(null)
+                .maxResults(null)
+                .cluster(null)
+                .desiredStatus((String) null)
+                .build()
+                .toString();
     }
 
     /** Goes through the tasks of the narrowest group that the request names. */
