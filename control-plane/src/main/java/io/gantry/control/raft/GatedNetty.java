@@ -74,7 +74,7 @@ final class GatedNetty implements RpcType {
                                         case RequestVoteRequestProto vote ->
                                                 gate.vote(server, vote);
                                         case AppendEntriesRequestProto entries ->
-                                                gate.append(server, entries);
+                                                gate.append(server, withinSent(entries));
                                         case InstallSnapshotRequestProto snapshot ->
                                                 gate.install(server, snapshot);
                                         default -> null;
@@ -92,6 +92,19 @@ final class GatedNetty implements RpcType {
                                 default -> null;
                             });
         }
+    }
+
+    /**
+     * A follower may commit only what it is known to share with the leader (Raft, figure 2). Where a
+     * request names no previous entry, Ratis 3.3.0 counts one too many: a heartbeat would commit the
+     * first entry of a deposed leader, and the true one would be refused from then on.
+     */
+    private static AppendEntriesRequestProto withinSent(AppendEntriesRequestProto request) {
+        if (request.hasPreviousLog()) {
+            return request;
+        }
+        long shared = Math.min(request.getLeaderCommit(), request.getEntriesCount() - 1L);
+        return request.toBuilder().setLeaderCommit(shared).build();
     }
 
     /**
