@@ -60,7 +60,7 @@ final class GatedNetty implements RpcType {
         @Override
         public LogAppender newLogAppender(
                 RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-            return notices.with(netty.newLogAppender(division, leader, follower));
+            return notices.with(netty.newLogAppender(withOwnLock(division), leader, follower));
         }
 
         @Override
@@ -95,9 +95,18 @@ final class GatedNetty implements RpcType {
     }
 
     /**
-     * A follower may commit only what it is known to share with the leader (Raft, figure 2). Where a
-     * request names no previous entry, Ratis 3.3.0 counts one too many: a heartbeat would commit the
-     * first entry of a deposed leader, and the true one would be refused from then on.
+     * A leader that steps down holds the lock of its division while it waits up to five seconds for
+     * its appenders to end; one that has just heard of the new term waits for that lock, and so
+     * does the new leader. All that appenders do under it is to queue an event or to read the term.
+     */
+    private static RaftServer.Division withOwnLock(RaftServer.Division division) {
+        return wrap(RaftServer.Division.class, division, _ -> null);
+    }
+
+    /**
+     * A follower may commit only what it is known to share with the leader (Raft, figure 2). Where
+     * a request names no previous entry, Ratis 3.3.0 counts one too many: a heartbeat would commit
+     * the first entry of a deposed leader, and the true one would be refused from then on.
      */
     private static AppendEntriesRequestProto withinSent(AppendEntriesRequestProto request) {
         if (request.hasPreviousLog()) {
