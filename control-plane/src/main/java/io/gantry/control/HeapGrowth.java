@@ -7,16 +7,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Gives a process that has become busy a larger young generation. Nodes begin with a small one
- * ({@code jvm/control-plane.args}), since garbage fills whatever there is. The serial collector
- * changes its size only in a full collection, and has none before the old generation has reached
- * its limit; so one is asked for, once, while little is alive and it is short.
+ * Gives a process that has become busy, or has much to keep, a larger young generation. Nodes begin
+ * with a small one ({@code jvm/control-plane.args}), since garbage fills whatever there is. The
+ * serial collector changes its size only in a full collection, and has none before the old
+ * generation has reached its limit; so one is asked for, once, while little is alive and it is
+ * short.
  */
 public final class HeapGrowth {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
 
     /** Collections between two looks; a start has fewer, also one without a cache of classes. */
     private static final int BUSY = 40;
+
+    /** With more bytes in use, waiting for work would only make the pause longer. */
+    private static final long LARGE = 64L << 20;
 
     private static final AtomicBoolean WATCHING = new AtomicBoolean();
 
@@ -36,8 +40,12 @@ public final class HeapGrowth {
             before = now;
             LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
             now = collections();
-        } while (now - before < BUSY);
+        } while (now - before < BUSY && used() < LARGE);
         System.gc();
+    }
+
+    private static long used() {
+        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
     private static long collections() {

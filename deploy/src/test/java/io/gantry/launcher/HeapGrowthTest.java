@@ -7,21 +7,25 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a heap grows is up to the JVM and its options, so this takes a process with a node's. */
 class HeapGrowthTest {
     private static final int MIB = 1 << 20;
 
-    @Test
-    void theYoungGenerationBeginsSmallAndGrowsWithWork() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"work", "state"})
+    void theYoungGenerationBeginsSmallAndGrowsWith(String cause) throws Exception {
         Process busy =
                 new ProcessBuilder(
                                 Distribution.java().toString(),
                                 "@" + Path.of("src/main/dist/jvm/control-plane.args"),
                                 "-cp",
                                 System.getProperty("java.class.path"),
-                                Busy.class.getName())
+                                Busy.class.getName(),
+                                cause)
                         .start();
         try {
             assertThat(busy.waitFor(1, TimeUnit.MINUTES)).as("it has grown").isTrue();
@@ -32,12 +36,16 @@ class HeapGrowthTest {
         }
     }
 
-    /** Prints how much room new objects have, and makes garbage until that is much more. */
+    /**
+     * Prints how much room new objects have, and makes garbage or keeps a state until that is much
+     * more.
+     */
     static final class Busy {
         /** As much as a node that has just begun. */
         static final byte[] ALIVE = new byte[20 * MIB];
 
         static volatile byte[] garbage = {};
+        static volatile byte[][] state = {};
 
         private Busy() {}
 
@@ -49,8 +57,14 @@ class HeapGrowthTest {
                             .orElseThrow();
             System.out.println(eden.getUsage().getCommitted());
             HeapGrowth.whenBusy();
+            boolean works = arguments[0].equals("work");
+            state = new byte[works ? 0 : 500][100_000];
             while (eden.getUsage().getCommitted() < 64L * MIB) {
-                garbage = new byte[10_000];
+                if (works) {
+                    garbage = new byte[10_000];
+                } else {
+                    LockSupport.parkNanos(10_000_000);
+                }
             }
         }
     }
