@@ -46,7 +46,7 @@ main() {
         scratch=$(mktemp -d)
         log=$scratch.log
         "$here/train.sh" "$target/runtime" "$target" "$scratch" >"$log" 2>&1 ||
-            fail "It does not run:" "$(cat -- "$log")"
+            fail "It does not run:" "$(grep -v -- '\[aot *\] Skipping' "$log")"
         rm -f -- "$log"
         find "$target" -exec touch -h -d "@$SOURCE_DATE_EPOCH" -- {} +
     fi

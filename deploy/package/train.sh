@@ -14,6 +14,11 @@ echo 'now: an installation to learn from starts'
 "${java[@]}" "-XX:AOTCacheOutput=$distribution/launcher.aot.new" -jar "$distribution/lib/gantry.jar" \
     quickstart --nodes 3 --workers 1 --port "$port" --engine "${GANTRY_TRAINING_ENGINE:-auto}" ||
     status=$?
+if [ "$status" -ne 0 ]; then
+    # Nobody can look later: the installation is removed below.
+    "${java[@]}" -jar "$distribution/lib/gantry.jar" status || true
+    "${java[@]}" -jar "$distribution/lib/gantry.jar" logs || true
+fi
 echo 'now: it ends, and what its programs have loaded is kept'
 # The node that learns leads others, and is led by one. Whoever leads already refuses to.
 for leader in n2 n1; do
