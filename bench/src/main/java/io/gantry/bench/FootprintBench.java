@@ -63,7 +63,7 @@ final class FootprintBench implements Callable<Integer> {
         return 0;
     }
 
-    /** The cache holds all classes that a node ever needs; without it, it loads them one by one. */
+    /** The cache also holds classes that an idle node has no use for yet. */
     private static void addUncached(Scratch scratch, Report report) throws IOException {
         long began = System.nanoTime();
         Node node = new Node(scratch, "uncached", List.of("-XX:AOTMode=off"));

@@ -68,8 +68,8 @@ final class Node {
 
     /** Returns once it has answered a request. */
     void await() {
-        byte[] request = new ApiRequest("DescribeClusters", new JsonObject()).signed(api.port());
-        Scratch.await("a node that serves", () -> serves(request) ? this : null);
+        var request = new ApiRequest("DescribeClusters", new JsonObject());
+        Scratch.await("a node that serves", () -> serves(request.signed(api.port())) ? this : null);
     }
 
     /** Asks once: to ask again at once would take a processor from the node that starts. */
