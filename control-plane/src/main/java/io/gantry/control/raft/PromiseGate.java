@@ -6,7 +6,6 @@ import io.gantry.common.disk.DiskTrouble;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -34,6 +33,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Entries that arrive while the disk is still busy with earlier ones at the same place are
  *       taken for those, although a new leader may have sent others. So one request is let in at a
  *       time.
+ *   <li>A vote overlooks entries that were accepted but are not in the log yet, see {@link
+ *       AppendLock}.
  *   <li>A candidate votes for itself without the lock under which this node votes for others (in
  *       Ratis 3.2.0 to 3.3.0), so that it may do both in one term. Only the first vote of a term
  *       gets out. Both are written through the same file, which the later one may find gone; then
@@ -51,7 +52,7 @@ final class PromiseGate {
     private final RaftGroupId group;
     private final Path directory;
     private final Consumer<Throwable> failed;
-    private final AtomicBoolean appending = new AtomicBoolean();
+    private final AppendLock lock = new AppendLock();
     private volatile @Nullable String waitingFor;
     private volatile boolean stopped;
     private long seenTerm = -1;
@@ -99,8 +100,9 @@ final class PromiseGate {
             throws IOException {
         checkOpen();
         Step<RequestVoteReplyProto> asked = () -> server.requestVote(request);
-        RequestVoteReplyProto reply =
-                onDisk(() -> written(server, request.getCandidateTerm(), asked));
+        Step<RequestVoteReplyProto> vote =
+                () -> onDisk(() -> written(server, request.getCandidateTerm(), asked));
+        RequestVoteReplyProto reply = request.getPreVote() ? vote.run() : lock.vote(vote);
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
             String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
             keep(new VoteFile(reply.getTerm(), candidate));
@@ -115,7 +117,8 @@ final class PromiseGate {
         checkOpen();
         if (!request.getPreVote()) {
             String self = request.getServerRequest().getRequestorId().toStringUtf8();
-            keep(new VoteFile(request.getCandidateTerm(), self));
+            // Entries of the last leader must be in the log before any of this node's.
+            keep(lock.vote(() -> new VoteFile(request.getCandidateTerm(), self)));
         }
         return withoutDoubt(others.requestVote(request));
     }
@@ -138,14 +141,7 @@ final class PromiseGate {
         if (request.getEntriesCount() == 0) {
             return take(server, request);
         }
-        if (!appending.compareAndSet(false, true)) {
-            throw new ServerNotReadyException("the disk is busy with earlier entries");
-        }
-        try {
-            return take(server, request);
-        } finally {
-            appending.set(false);
-        }
+        return lock.append(() -> take(server, request));
     }
 
     private AppendEntriesReplyProto take(RaftServer server, AppendEntriesRequestProto request)
@@ -298,7 +294,7 @@ final class PromiseGate {
         }
     }
 
-    private interface Step<T> {
+    interface Step<T> {
         T run() throws IOException;
     }
 

@@ -12,8 +12,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -75,6 +77,41 @@ class PromiseGateTest {
         assertThat(first.get(10, TimeUnit.SECONDS)).isEqualTo(AppendResult.INCONSISTENCY);
         assertThat(append(gate, slow)).isEqualTo(AppendResult.INCONSISTENCY);
         assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void noVoteIsGivenOrAskedForWhileEntriesAreOnTheirWayIntoTheLog() throws Exception {
+        PromiseGate gate = gate();
+        RaftServer slow =
+                ratis(
+                        (_, _, _) -> {
+                            assertRefusedMeanwhile(() -> gate.vote(voting(4), asks("n1")));
+                            assertRefusedMeanwhile(() -> gate.campaign(voting(4), asks("n1")));
+                            return reply(AppendResult.INCONSISTENCY, 4, 0);
+                        });
+        gate.append(slow, ENTRIES);
+        assertThat(gate.vote(voting(4), asks("n1")).getTerm()).isEqualTo(4);
+        assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void entriesAreNotTakenWhileAVoteIsDecided() throws Exception {
+        PromiseGate gate = gate();
+        RaftServer slow =
+                ratis(
+                        (_, method, arguments) -> {
+                            assertRefusedMeanwhile(() -> gate.append(appended(4, 9, 9), ENTRIES));
+                            return method.invoke(voting(4), arguments);
+                        });
+        gate.vote(slow, asks("n1"));
+        assertThat(append(gate, appended(4, 9, 9))).isEqualTo(AppendResult.SUCCESS);
+    }
+
+    private static void assertRefusedMeanwhile(Callable<?> request) {
+        var answer = new FutureTask<>(request);
+        Thread.ofPlatform().start(answer);
+        assertThatThrownBy(() -> answer.get(30, TimeUnit.SECONDS))
+                .hasCauseInstanceOf(ServerNotReadyException.class);
     }
 
     @Test
