@@ -305,9 +305,9 @@ class MembershipTest {
     }
 
     /** What was acknowledged is there on all nodes, once. */
-    private static void assertKept(Nodes nodes, Load load) throws Exception {
+    static void assertKept(Nodes nodes, Load load) throws Exception {
         assertSame(nodes.running());
-        var families = nodes.node(nodes.leader()).state().families();
+        var families = nodes.running().getFirst().state().families();
         assertThat(load.acknowledged)
                 .allSatisfy(name -> assertThat(families.get(name)).isNotNull());
         families.forEach((name, family) -> assertThat(family.lastRevision()).isEqualTo(1));

@@ -34,6 +34,7 @@ final class Nodes implements AutoCloseable {
     private final Limits limits;
     private final Map<Integer, Release> releases = new ConcurrentSkipListMap<>();
     private final Map<Integer, RaftNode> running = new ConcurrentSkipListMap<>();
+    private Timing timing = Timing.LAN;
 
     Nodes(Path directory, int count, Limits limits) {
         this(directory, count, count, limits);
@@ -89,7 +90,7 @@ final class Nodes implements AutoCloseable {
                 known,
                 "127.0.0.1",
                 directory(number),
-                Timing.LAN,
+                timing,
                 limits,
                 Clock.system(),
                 joins,
@@ -108,6 +109,11 @@ final class Nodes implements AutoCloseable {
     /** Its program from the next start on. */
     void release(int number, Release release) {
         releases.put(number, release);
+    }
+
+    /** That of nodes which are started from now on. */
+    void timing(Timing timing) {
+        this.timing = timing;
     }
 
     Path directory(int number) {
