@@ -39,7 +39,7 @@ final class FailoverBench implements Callable<Integer> {
     private int kills = 20;
 
     @Option(names = "--worker-kills", paramLabel = "N", description = "(default: ${DEFAULT-VALUE})")
-    private int workerKills = 5;
+    private int workerKills = 10;
 
     @Override
     public Integer call() throws Exception {
