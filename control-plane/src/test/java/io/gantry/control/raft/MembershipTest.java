@@ -307,7 +307,7 @@ class MembershipTest {
     /** What was acknowledged is there on all nodes, once. */
     static void assertKept(Nodes nodes, Load load) throws Exception {
         assertSame(nodes.running());
-        var families = nodes.running().getFirst().state().families();
+        var families = nodes.node(nodes.leader()).state().families();
         assertThat(load.acknowledged)
                 .allSatisfy(name -> assertThat(families.get(name)).isNotNull());
         families.forEach((name, family) -> assertThat(family.lastRevision()).isEqualTo(1));

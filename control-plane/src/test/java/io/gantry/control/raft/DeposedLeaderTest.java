@@ -15,7 +15,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class AppenderLockTest {
+class DeposedLeaderTest {
     @TempDir Path directory;
 
     @Test
