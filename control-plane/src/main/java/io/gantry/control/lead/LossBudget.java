@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class LossBudget {
     private static final Logger log = LoggerFactory.getLogger(LossBudget.class);
 
-    /** More silent workers than one in so many are suspicious. */
+    /** More silent workers than one in so many are suspicious; a single one never is. */
     private static final int SUSPICIOUS_SHARE = 3;
 
     /** Of suspiciously many silent workers one in so many, and at least one, may go a minute. */
@@ -58,8 +58,8 @@ final class LossBudget {
             all += counts ? 1 : 0;
             silent += counts && !worker.connected() ? 1 : 0;
         }
-        boolean suspicious = silent * SUSPICIOUS_SHARE > all;
-        if (suspicious && !cautious && silent > 1) {
+        boolean suspicious = silent > 1 && silent * SUSPICIOUS_SHARE > all;
+        if (suspicious && !cautious) {
             log.atWarn()
                     .addKeyValue("silent", silent)
                     .addKeyValue("of", all)

@@ -181,6 +181,20 @@ class LossPatrolTest {
     }
 
     @Test
+    void oneOfTwoWorkersDoesNotWaitBecauseTheOtherWasLostBefore() {
+        List<WorkerId> all = workers(2);
+        patrol.start();
+        pass(2);
+        silence(all.getFirst(), 0);
+        pass(65);
+        assertThat(row(all.getFirst()).lost()).isTrue();
+        world.connect(all.getFirst());
+        silence(all.getLast(), 50_000);
+        pass(15);
+        assertThat(row(all.getLast()).lost()).isTrue();
+    }
+
+    @Test
     void whoDoesNotLeadDeclaresNothing() {
         List<WorkerId> all = workers(4);
         patrol.start();
