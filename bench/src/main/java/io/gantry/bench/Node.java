@@ -69,16 +69,16 @@ final class Node {
     /** Returns once it has answered a request. */
     void await() {
         var request = new ApiRequest("DescribeClusters", new JsonObject());
-        Scratch.await("a node that serves", () -> serves(request.signed(api.port())) ? this : null);
+        Scratch.await("a node that serves", () -> serves(request) ? this : null);
     }
 
     /** Asks once: to ask again at once would take a processor from the node that starts. */
-    private boolean serves(byte[] request) {
+    private boolean serves(ApiRequest request) {
         if (!process.isAlive()) {
             throw new IllegalStateException("the node has ended");
         }
         try (var connection = new HttpConnection(api.port())) {
-            connection.ask(request);
+            connection.ask(request.signed(api.port()));
             return true;
         } catch (IOException starting) {
             return false;
