@@ -11,10 +11,13 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,6 +30,8 @@ import picocli.CommandLine.Option;
             "Beside it stands the same node with a hundred tasks on ten workers."
         })
 final class ScaleBench implements Callable<Integer> {
+    private static final int FEW_TASKS = 100;
+    private static final int FEW_WORKERS = 10;
     private static final int MIB_OF_A_NODE = 200;
     private static final int TASKS_PER_MIB = 950;
 
@@ -49,6 +54,9 @@ final class ScaleBench implements Callable<Integer> {
     @Option(names = "--workers", paramLabel = "N", description = "(default: ${DEFAULT-VALUE})")
     private int workers = 10_000;
 
+    private final List<Condition> few = new ArrayList<>();
+    private final List<Condition> many = new ArrayList<>();
+
     /**
      * How a node does.
      *
@@ -69,27 +77,38 @@ final class ScaleBench implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         checkFiles();
-        Report report = options.report("scale", "the same with 100 tasks on 10 workers", 1);
-        Condition few = measure(100, 10);
-        Condition many = measure(tasks, workers);
-        add(report, "memory", "MiB", many.memory(), few.memory());
-        add(report, "of which objects", "MiB", many.heap(), few.heap());
-        report.add("of which for each task", "bytes", List.of(many.each()), List.of());
-        add(report, "processor while nobody asks", "ms/s", many.cpuMillis(), few.cpuMillis());
-        double beats = (double) (workers - 10) / HEARTBEAT.toSeconds();
-        double beat = (many.cpuMillis() - few.cpuMillis()) * 1e3 / beats;
-        report.add("of which for each heartbeat", "us", List.of(beat), List.of());
-        String describe = "DescribeTasks of 100";
-        add(report, describe, "p50 ms", many.describe().p50Millis(), few.describe().p50Millis());
-        add(report, describe, "p99 ms", many.describe().p99Millis(), few.describe().p99Millis());
-        add(report, "snapshot", "ms", many.snapshotMillis(), few.snapshotMillis());
-        add(report, "start until it serves", "ms", many.startMillis(), few.startMillis());
+        Report report = options.report("scale", "the same with 100 tasks on 10 workers");
+        for (int run = 0; run < options.runs(); run++) {
+            few.add(measure(FEW_TASKS, FEW_WORKERS));
+            many.add(measure(tasks, workers));
+        }
+        add(report, "memory", "MiB", Condition::memory);
+        add(report, "of which objects", "MiB", Condition::heap);
+        report.add("of which for each task", "bytes", figures(many, Condition::each), List.of());
+        add(report, "processor while nobody asks", "ms/s", Condition::cpuMillis);
+        report.add("of which for each heartbeat", "us", heartbeatMicros(), List.of());
+        add(report, "DescribeTasks of 100", "p50 ms", run -> run.describe().p50Millis());
+        add(report, "DescribeTasks of 100", "p99 ms", run -> run.describe().p99Millis());
+        add(report, "snapshot", "ms", Condition::snapshotMillis);
+        add(report, "start until it serves", "ms", Condition::startMillis);
         report.end();
         return 0;
     }
 
-    private static void add(Report report, String what, String unit, double many, double few) {
-        report.add(what, unit, List.of(many), List.of(few));
+    private void add(Report report, String what, String unit, Function<Condition, Double> figure) {
+        report.add(what, unit, figures(many, figure), figures(few, figure));
+    }
+
+    private static List<Double> figures(List<Condition> runs, Function<Condition, Double> figure) {
+        return runs.stream().map(figure).toList();
+    }
+
+    private List<Double> heartbeatMicros() {
+        double beats = (double) (workers - FEW_WORKERS) / HEARTBEAT.toSeconds();
+        return IntStream.range(0, many.size())
+                .mapToObj(
+                        run -> (many.get(run).cpuMillis() - few.get(run).cpuMillis()) * 1e3 / beats)
+                .toList();
     }
 
     private void checkFiles() {
