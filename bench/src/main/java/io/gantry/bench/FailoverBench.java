@@ -4,7 +4,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
         description = {
             "Kill leaders and workers of an installation with three nodes and two workers, as"
                     + " \"gantry chaos\" does.",
-            "Beside it stands etcd, whose leaders are killed in the same way."
+            "Beside it stand etcd, whose leaders are killed in the same way, and Docker Swarm, whose"
+                    + " workers are."
         })
 final class FailoverBench implements Callable<Integer> {
     private static final Duration LEADER_AWAY = Duration.ofSeconds(3);
@@ -29,6 +30,8 @@ final class FailoverBench implements Callable<Integer> {
 
     /** The shortest that there is: the rest of the time is Gantry's own. */
     private static final Duration LOST_AFTER = Duration.ofSeconds(10);
+
+    private static final int TASKS = 4;
 
     @Mixin private Options options = new Options();
 
@@ -43,29 +46,52 @@ final class FailoverBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Report report = options.report("failover", Etcd.version(), kills);
+        Report report = options.report("failover", Etcd.version() + ", Docker Swarm", kills);
+        // First, so that whoever cannot have it learns that at once.
+        List<Double> swarm = killWorkersOfSwarm();
         List<Double> ours;
         List<Double> replaced;
         try (Scratch scratch = options.scratch()) {
             var installation = LocalInstallation.start(scratch, "up", 3, 2, "process");
             serve(installation.api());
             ours = kill(installation, "leader", kills, LEADER_AWAY, "writeGapMillis");
-            replaced = kill(installation, "any-worker", workerKills, WORKER_AWAY, "replacedMillis");
+            replaced = killWorkers(installation);
         }
         try (Scratch scratch = options.scratch();
                 var etcd = new EtcdKills(scratch)) {
             List<Double> theirs = etcd.writeGaps(kills, LEADER_AWAY);
             report.add("no write while the leader changes", "p50 ms", ours, theirs);
-            report.add("", "max ms", List.of(max(ours)), List.of(max(theirs)));
+            report.add("", "max ms", max(ours), max(theirs));
         }
-        report.add("tasks of a dead worker replaced after", "p50 ms", replaced, List.of());
-        report.add("", "max ms", List.of(max(replaced)), List.of());
+        report.add("tasks of a dead worker replaced after", "p50 ms", replaced, swarm);
+        report.add("", "max ms", max(replaced), max(swarm));
         report.end();
         return 0;
     }
 
-    private static double max(List<Double> figures) {
-        return Collections.max(figures);
+    /** In turns: one that has just come back has no tasks to lose. */
+    private List<Double> killWorkers(LocalInstallation installation) throws IOException {
+        var times = new ArrayList<Double>();
+        for (int i = 0; i < workerKills; i++) {
+            times.addAll(kill(installation, "w" + (i % 2 + 1), 1, WORKER_AWAY, "replacedMillis"));
+        }
+        return times;
+    }
+
+    /** Empty where Swarm does not run: the rest needs neither root nor an engine. */
+    private List<Double> killWorkersOfSwarm() {
+        try (Scratch scratch = options.scratch()) {
+            return new SwarmKills(scratch, TASKS, LOST_AFTER).replacements(workerKills);
+        } catch (IOException failed) {
+            System.err.printf(
+                    "Going on without Docker Swarm, which needs root, docker.io and busybox-static:%n%s%n",
+                    failed.getMessage());
+            return List.of();
+        }
+    }
+
+    private static List<Double> max(List<Double> figures) {
+        return figures.stream().max(Double::compare).stream().toList();
     }
 
     /** Idle tasks, which are given up as soon as any. */
@@ -94,7 +120,7 @@ final class FailoverBench implements Callable<Integer> {
                         new JsonObject()
                                 .put("serviceName", "idle")
                                 .put("taskDefinition", "idle")
-                                .put("desiredCount", 4)
+                                .put("desiredCount", TASKS)
                                 .put("tags", new JsonArray().add(lostAfter))));
     }
 
