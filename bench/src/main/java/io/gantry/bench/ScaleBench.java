@@ -72,7 +72,13 @@ final class ScaleBench implements Callable<Integer> {
             double cpuMillis,
             Measured describe,
             double snapshotMillis,
-            double startMillis) {}
+            double startMillis) {
+
+        String summary() {
+            return "%.0f MiB, %.0f bytes for each task, snapshot %.0f ms, start %.0f ms"
+                    .formatted(memory, each, snapshotMillis, startMillis);
+        }
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -81,6 +87,9 @@ final class ScaleBench implements Callable<Integer> {
         for (int run = 0; run < options.runs(); run++) {
             few.add(measure(FEW_TASKS, FEW_WORKERS));
             many.add(measure(tasks, workers));
+            // The table may be half an hour away.
+            System.err.printf(
+                    "run %d of %d: %s%n", run + 1, options.runs(), many.getLast().summary());
         }
         add(report, "memory", "MiB", Condition::memory);
         add(report, "of which objects", "MiB", Condition::heap);
