@@ -125,6 +125,9 @@ final class StreamsTest {
     @Test
     void aWorkerThatHasSaidTheEndMayClose() throws Exception {
         Pair pair = connected();
+        // One that is gone before the node listens counts as lost; workers wait for their clients.
+        pair.worker().write("\1line");
+        assertThat(pair.client().next()).isEqualTo("bytes:\1line");
         pair.worker().say(new StreamControl.Failure("no such log").encode());
         pair.worker().close();
 
