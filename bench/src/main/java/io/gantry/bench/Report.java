@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A table that grows while a benchmark runs: ours, the peer's, and ours for each of the peer's. */
 final class Report {
-    private static final String ROW = "%-44s %-8s %12s %12s %8s%n";
+    private static final String ROW = "%-44s %-8s %12s %12s %8s  %s%n";
 
     private final JsonArray figures = new JsonArray();
     private final JsonObject whole = new JsonObject();
@@ -47,7 +48,7 @@ final class Report {
                 processors,
                 load,
                 runs);
-        System.out.printf(ROW, "", "", "Gantry", "peer", "ratio");
+        System.out.printf(ROW, "", "", "Gantry", "peer", "ratio", "Gantry's runs");
     }
 
     /** Lets both work in turns, so that whatever else the machine does hits both. */
@@ -96,8 +97,16 @@ final class Report {
             ratio = String.format(Locale.ROOT, "%.2f", own / other);
         }
         figures.add(figure);
-        System.out.printf(ROW, what.equals(said) ? "" : what, unit, text(own), peer, ratio);
+        String title = what.equals(said) ? "" : what;
+        System.out.printf(ROW, title, unit, text(own), peer, ratio, range(ours));
         said = what;
+    }
+
+    /** Whether a ratio means anything depends on how far runs are apart. */
+    private static String range(List<Double> figures) {
+        return figures.size() < 2
+                ? ""
+                : text(Collections.min(figures)) + " to " + text(Collections.max(figures));
     }
 
     private static double median(List<Double> figures) {
