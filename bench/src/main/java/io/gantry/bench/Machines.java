@@ -14,6 +14,8 @@ import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.Map;
 import java.util.Queue;
@@ -136,6 +138,32 @@ final class Machines implements AutoCloseable {
         return new JsonArray(shown.stream().toList());
     }
 
+    /** Returns once all services are deployed: 40 s after their last task runs, as in ECS. */
+    void awaitDeployments() throws IOException {
+        try (var connection = new HttpConnection(api.port())) {
+            for (int i = 0; i < services; i++) {
+                String service = name(i);
+                Scratch.await(service, () -> isDeployed(connection, service) ? service : null);
+            }
+        }
+    }
+
+    private static boolean isDeployed(HttpConnection connection, String service) {
+        var one = new JsonObject().put("services", new JsonArray().add(service));
+        try {
+            return new ApiRequest("DescribeServices", one)
+                    .ask(connection)
+                    .getJsonArray("services")
+                    .getJsonObject(0)
+                    .getJsonArray("deployments")
+                    .getJsonObject(0)
+                    .getString("rolloutState")
+                    .equals("COMPLETED");
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
     /** A million takes a while. */
     private static void tell(int running, int tasks) {
         if (running % TOLD_OF == 0) {
@@ -147,9 +175,13 @@ final class Machines implements AutoCloseable {
         return new ApiRequest(
                 "CreateService",
                 new JsonObject()
-                        .put("serviceName", "service-" + number)
+                        .put("serviceName", name(number))
                         .put("taskDefinition", "app")
                         .put("desiredCount", tasks));
+    }
+
+    private static String name(int service) {
+        return "service-" + service;
     }
 
     private String nextTold() {

@@ -33,7 +33,7 @@ final class ScaleBench implements Callable<Integer> {
     private static final int FEW_TASKS = 100;
     private static final int FEW_WORKERS = 10;
     private static final int MIB_OF_A_NODE = 200;
-    private static final int TASKS_PER_MIB = 950;
+    private static final int TASKS_PER_MIB = 1_000;
 
     /**
      * What lives long needs the room; by default a third of the heap would be for what does not.
@@ -142,6 +142,8 @@ final class ScaleBench implements Callable<Integer> {
                 machines.run(first);
                 double half = memory.heap();
                 JsonArray some = machines.run(someTasks - first);
+                // Until then the leader looks at services, which would count as heartbeats.
+                machines.awaitDeployments();
                 double cpuMillis = idle(node);
                 double heap = memory.heap();
                 double resident = memory.resident();
