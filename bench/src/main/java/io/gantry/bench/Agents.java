@@ -9,10 +9,10 @@ import io.gantry.common.acs.AcsMessage.PayloadMessage;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.LoopThread;
 import io.gantry.common.wire.Identity;
-import io.gantry.control.core.state.Worker.AgentVersion;
-import io.gantry.control.session.CommandChannels;
-import io.gantry.control.session.CommandChannels.Channel;
-import io.gantry.control.session.Outbound;
+import io.gantry.control.services.ecs.agent.CommandChannels;
+import io.gantry.control.services.ecs.agent.CommandChannels.Channel;
+import io.gantry.control.services.ecs.agent.Outbound;
+import io.gantry.control.services.ecs.core.state.Worker.AgentVersion;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 

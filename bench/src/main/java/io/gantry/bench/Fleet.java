@@ -2,10 +2,14 @@ package io.gantry.bench;
 
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.Resources;
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.state.Footprint;
-import io.gantry.control.core.state.ServiceKey;
-import io.gantry.control.core.state.TaskDefinitionKey;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ecs.core.command.ClusterCommand;
+import io.gantry.control.services.ecs.core.command.DefinitionCommand;
+import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.command.ServiceCommand;
+import io.gantry.control.services.ecs.core.state.Footprint;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.services.ecs.model.Cluster;
@@ -43,8 +47,8 @@ record Fleet(IdSource ids, int room) {
                         .memory(MEMORY)
                         .build();
         return List.of(
-                new Command.CreateCluster(Cluster.builder().clusterName(CLUSTER).build()),
-                new Command.RegisterTaskDefinition(
+                new ClusterCommand.CreateCluster(Cluster.builder().clusterName(CLUSTER).build()),
+                new DefinitionCommand.RegisterTaskDefinition(
                         TaskDefinition.builder()
                                 .family(DEFINITION.family())
                                 .containerDefinitions(container)
@@ -54,7 +58,7 @@ record Fleet(IdSource ids, int room) {
     }
 
     Command machine(int number) {
-        return new Command.RegisterWorker(
+        return new InstanceCommand.RegisterWorker(
                 ids.worker(),
                 false,
                 CLUSTER,
@@ -77,7 +81,7 @@ record Fleet(IdSource ids, int room) {
                         .taskDefinition(DEFINITION.toString())
                         .placementStrategy(STRATEGIES)
                         .build();
-        return new Command.CreateService(
+        return new ServiceCommand.CreateService(
                 job, spec, tasks, List.of(), DEFINITION, ids.deployment(), null, "");
     }
 }

@@ -7,17 +7,18 @@ import io.gantry.common.time.LoopThread;
 import io.gantry.common.time.Waiting;
 import io.gantry.control.NodeLogic;
 import io.gantry.control.NodeLogic.Choices;
-import io.gantry.control.NodeLogic.Loops;
-import io.gantry.control.NodeLogic.Surroundings;
-import io.gantry.control.api.Endpoints;
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.state.Policy;
-import io.gantry.control.core.state.Realm;
-import io.gantry.control.lead.HookTargets;
-import io.gantry.control.lead.HttpWebhooks;
-import io.gantry.control.live.HazelcastLiveStore;
-import io.gantry.control.raft.RaftConfig;
-import io.gantry.control.raft.RaftNode;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.kernel.live.HazelcastLiveStore;
+import io.gantry.control.kernel.raft.RaftConfig;
+import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.ecs.api.common.Endpoints;
+import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.ecs.controller.HttpWebhooks;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -35,8 +36,11 @@ final class PlacementMember {
     /** That a node listens on: its log and its live store. */
     static final int PORTS = 2;
 
-    static final Realm REALM =
-            new Realm("us-east-1", "000000000000", new Realm.AccessKey("AKIA", "secret"));
+    static final InstallationIdentity REALM =
+            new InstallationIdentity(
+                    "us-east-1",
+                    "000000000000",
+                    new InstallationIdentity.AccessKey("AKIA", "secret"));
 
     private final RandomGenerator random = new SecureRandom();
     private final IdSource ids = new IdSource(Clock.system(), random);
@@ -65,26 +69,26 @@ final class PlacementMember {
                 var sessions = new LoopThread("sessions");
                 var webhooks = new HttpWebhooks()) {
             store.join();
+            var random = new SecureRandom();
+            var context =
+                    new NodeContext(
+                            id,
+                            node,
+                            node,
+                            store,
+                            Clock.system(),
+                            new IdSource(Clock.system(), random),
+                            random,
+                            new NodeContext.Loops(leader, patrol, sessions),
+                            Waiting.BLOCKING);
+            var ecs = new EcsModule.Settings(new Nowhere(), webhooks, new HookTargets(Map.of()));
             var logic =
                     NodeLogic.start(
-                            new Surroundings(
-                                    id,
-                                    node,
-                                    node,
-                                    node::commonLevel,
-                                    store,
-                                    Clock.system(),
-                                    node.clock(),
-                                    new SecureRandom(),
-                                    new Loops(leader, patrol, sessions),
-                                    Waiting.BLOCKING),
-                            new Choices(
-                                    () -> REALM,
-                                    Policy.DEFAULT,
-                                    new Nowhere(),
-                                    webhooks,
-                                    new HookTargets(Map.of())));
-            try (var agents = new Agents(logic.channels())) {
+                            context,
+                            node.clock(),
+                            node::commonLevel,
+                            new Choices(() -> REALM, Policy.DEFAULT, ecs));
+            try (var agents = new Agents(logic.ecs().channels())) {
                 Child.serve(new PlacementMember(node, agents)::answer);
             }
         }
@@ -111,7 +115,10 @@ final class PlacementMember {
             case "alone" ->
                     String.valueOf(
                             new Scheduler(ids, random)
-                                    .perSecond(node.state(), number(words, 1), number(words, 2)));
+                                    .perSecond(
+                                            ClusterState.of(node.state()),
+                                            number(words, 1),
+                                            number(words, 2)));
             case "begin" -> begin(number(words, 1), number(words, 2), number(words, 3));
             case "acknowledged" -> String.valueOf(agents.acknowledged());
             default -> throw new IllegalArgumentException(words.toString());
@@ -144,7 +151,7 @@ final class PlacementMember {
     private String connect(int from, int step) throws Exception {
         node.catchUp().get();
         var workers = new ArrayList<WorkerId>();
-        node.state().workers().forEach((id, worker) -> workers.add(id));
+        ClusterState.of(node.state()).workers().forEach((id, worker) -> workers.add(id));
         var connected = new ArrayList<Future<?>>();
         for (int i = from; i < workers.size(); i += step) {
             connected.add(agents.connect(workers.get(i)));

@@ -1,10 +1,10 @@
 package io.gantry.bench;
 
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.state.AccountSetting;
-import io.gantry.control.raft.RaftConfig;
-import io.gantry.control.raft.RaftConfig.Peer;
-import io.gantry.control.raft.RaftNode;
+import io.gantry.control.kernel.raft.RaftConfig;
+import io.gantry.control.kernel.raft.RaftConfig.Peer;
+import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.services.ecs.core.command.ClusterCommand;
+import io.gantry.control.services.ecs.core.state.AccountSetting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +63,8 @@ final class RaftMember {
     private Future<?> write() {
         int number = ThreadLocalRandom.current().nextInt(RaftBench.KEYS);
         var key = new AccountSetting.Key("benchmark", RaftBench.key(number));
-        return node.submit(new Command.PutAccountSetting(new AccountSetting(key, RaftBench.VALUE)));
+        return node.submit(
+                new ClusterCommand.PutAccountSetting(new AccountSetting(key, RaftBench.VALUE)));
     }
 
     private void read() throws Exception {

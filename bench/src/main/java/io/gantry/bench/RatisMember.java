@@ -1,6 +1,6 @@
 package io.gantry.bench;
 
-import io.gantry.control.raft.RaftConfig;
+import io.gantry.control.kernel.raft.RaftConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,14 +3,15 @@ package io.gantry.bench;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.command.Command.CommitPlan;
-import io.gantry.control.core.reconcile.Reconciler;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.ServiceKey;
-import io.gantry.control.core.state.Worker.AgentVersion;
-import io.gantry.control.core.transition.Transitions;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Transitions;
+import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
+import io.gantry.control.services.ecs.core.reconcile.Reconciler;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.Worker.AgentVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,7 +54,7 @@ record Scheduler(IdSource ids, RandomGenerator random) {
         state.workers().forEach((id, _) -> workers.add(id));
         for (WorkerId each : workers) {
             var agent = new AgentVersion(null, null, null);
-            state = apply(state, new Command.ConnectWorker(each, "n0", agent));
+            state = apply(state, new InstanceCommand.ConnectWorker(each, "n0", agent));
         }
         return state;
     }
@@ -82,6 +83,7 @@ record Scheduler(IdSource ids, RandomGenerator random) {
     }
 
     private static ClusterState apply(ClusterState state, Command command) {
-        return Transitions.apply(state, command, state.nowMillis()).state();
+        return ClusterState.of(
+                Transitions.apply(state.state(), command, state.nowMillis()).state());
     }
 }

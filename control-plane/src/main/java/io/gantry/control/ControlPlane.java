@@ -11,46 +11,57 @@ import io.gantry.common.wire.SigV4;
 import io.gantry.control.ControlPlaneConfig.Auth;
 import io.gantry.control.ControlPlaneConfig.Peer;
 import io.gantry.control.NodeLogic.Choices;
-import io.gantry.control.NodeLogic.Loops;
-import io.gantry.control.NodeLogic.Surroundings;
-import io.gantry.control.api.DeployApi;
-import io.gantry.control.api.EcsApi;
-import io.gantry.control.api.Endpoints;
-import io.gantry.control.api.SessionApi;
-import io.gantry.control.api.StsApi;
-import io.gantry.control.api.TaskRoleRules;
-import io.gantry.control.audit.AuditLog;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Realm;
-import io.gantry.control.core.transition.Touched;
+import io.gantry.control.admin.DrainWorker;
+import io.gantry.control.admin.FaultCalls;
+import io.gantry.control.admin.InterruptWorker;
+import io.gantry.control.admin.KeyCalls;
+import io.gantry.control.admin.MemberCalls;
+import io.gantry.control.admin.PlanCall;
+import io.gantry.control.admin.RegionalCall;
+import io.gantry.control.admin.SaveSnapshot;
+import io.gantry.control.admin.StatusClient;
+import io.gantry.control.admin.TransferLeadership;
+import io.gantry.control.admin.Why;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.audit.AuditLog;
+import io.gantry.control.aws.auth.Callers;
+import io.gantry.control.aws.gate.FaultGate;
 import io.gantry.control.events.EventLog;
-import io.gantry.control.gate.FaultGate;
-import io.gantry.control.gate.Throttle;
 import io.gantry.control.http.HttpServer;
-import io.gantry.control.lead.HookTargets;
-import io.gantry.control.lead.HttpWebhooks;
-import io.gantry.control.live.HazelcastLiveStore;
-import io.gantry.control.log.CommandLog;
-import io.gantry.control.log.Replica;
+import io.gantry.control.kernel.live.HazelcastLiveStore;
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.raft.RaftConfig;
+import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.kernel.raft.Release;
+import io.gantry.control.kernel.state.Changes;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.metrics.Metrics;
 import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorDownload;
-import io.gantry.control.raft.RaftConfig;
-import io.gantry.control.raft.RaftNode;
-import io.gantry.control.raft.Release;
-import io.gantry.control.roles.Callers;
-import io.gantry.control.session.AcsEndpoint;
-import io.gantry.control.session.Sessions;
-import io.gantry.control.session.TcsEndpoint;
-import io.gantry.control.stream.DataChannels;
-import io.gantry.control.stream.SessionMessenger;
-import io.gantry.control.stream.Streams;
+import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.ecs.agent.AcsEndpoint;
+import io.gantry.control.services.ecs.agent.Sessions;
+import io.gantry.control.services.ecs.agent.TcsEndpoint;
+import io.gantry.control.services.ecs.api.TaskRoleRules;
+import io.gantry.control.services.ecs.api.Throttle;
+import io.gantry.control.services.ecs.api.common.Endpoints;
+import io.gantry.control.services.ecs.api.task.SessionApi;
+import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.ecs.controller.HttpWebhooks;
+import io.gantry.control.services.ecs.core.gate.ActionClass;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.stream.DataChannels;
+import io.gantry.control.services.ecs.stream.SessionMessenger;
+import io.gantry.control.services.ecs.stream.Streams;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,30 +133,32 @@ public final class ControlPlane implements AutoCloseable {
         var credentials = new RootCredentials(config.rootCredentials());
         NodeLogic logic =
                 NodeLogic.start(
-                        new Surroundings(
+                        new NodeContext(
                                 config.node(),
                                 commands,
                                 raft,
-                                raft::commonLevel,
                                 live,
                                 clock,
-                                raft.clock(),
+                                ids,
                                 random,
-                                new Loops(leaderLoop, patrolLoop, sessionLoop),
+                                new NodeContext.Loops(leaderLoop, patrolLoop, sessionLoop),
                                 Waiting.BLOCKING),
+                        raft.clock(),
+                        raft::commonLevel,
                         new Choices(
                                 () ->
-                                        new Realm(
+                                        new InstallationIdentity(
                                                 config.region(),
                                                 config.account(),
                                                 credentials.readOrGenerate()),
                                 config.policy(),
-                                endpoints(config.publicUrl()),
-                                closing.on(new HttpWebhooks()),
-                                new HookTargets(config.functions())));
-        Sessions sessions = logic.sessions();
+                                new EcsModule.Settings(
+                                        endpoints(config.publicUrl()),
+                                        closing.on(new HttpWebhooks()),
+                                        new HookTargets(config.functions()))));
+        Sessions sessions = logic.ecs().sessions();
 
-        metrics.state(raft::state);
+        metrics.state(() -> ClusterState.of(raft.state()));
         metrics.gauges(NodeGauges.of(raft, sessions, live));
         Authentication authentication = authentication(config, raft, clock);
         AuditLog audit =
@@ -171,13 +184,9 @@ public final class ControlPlane implements AutoCloseable {
         var channels =
                 new DataChannels(
                         vertx, streams, raft, clock, config.node(), id -> address(raft, id));
-        var sessionApi = new SessionApi(logic.api(), channels);
-        List<Api> apis =
-                List.of(
-                        sessionApi.with(new EcsApi(logic.api()).api()),
-                        sessionApi.sessions(),
-                        new DeployApi(logic.api()).api(),
-                        new StsApi(raft).api());
+        var modules = new ArrayList<>(logic.modules());
+        modules.add(new SessionApi(logic.ecs().context(), channels));
+        List<Api> apis = Modules.apis(modules);
         var dispatcher =
                 new Dispatcher(
                         authentication,
@@ -189,7 +198,13 @@ public final class ControlPlane implements AutoCloseable {
                                         patrolLoop,
                                         live,
                                         config.node())
-                                .then(new FaultGate(raft, commands, clock, random)),
+                                .then(
+                                        new FaultGate(
+                                                raft,
+                                                commands,
+                                                clock,
+                                                random,
+                                                ActionClass.AGENT_MODIFY.operations())),
                         apis,
                         observer(metrics, audit));
         Map<String, OperatorCall> operatorCalls =
@@ -199,10 +214,11 @@ public final class ControlPlane implements AutoCloseable {
         upgrades.putAll(channels.upgrades());
         upgrades.put(
                 "/acs/ws",
-                new AcsEndpoint(vertx, authentication, virtualThreads, logic.channels()));
+                new AcsEndpoint(vertx, authentication, virtualThreads, logic.ecs().channels()));
         upgrades.put(
                 "/tcs/ws",
-                new TcsEndpoint(vertx, authentication, virtualThreads, raft, logic.telemetry()));
+                new TcsEndpoint(
+                        vertx, authentication, virtualThreads, raft, logic.ecs().telemetry()));
         Map<String, OperatorDownload> downloads =
                 new HashMap<>(
                         events.open(
@@ -268,7 +284,7 @@ public final class ControlPlane implements AutoCloseable {
         calls.put("why", new RegionalCall(raft, commands, (own, _) -> new Why(own)));
         calls.put(
                 "plan",
-                new RegionalCall(raft, commands, (own, _) -> new Foresee(own, ids, random)));
+                new RegionalCall(raft, commands, (own, _) -> new PlanCall(own, ids, random)));
         calls.put(
                 "interrupt",
                 new RegionalCall(raft, commands, (_, own) -> new InterruptWorker(own)));
@@ -311,24 +327,24 @@ public final class ControlPlane implements AutoCloseable {
                     private boolean written;
 
                     @Override
-                    public void applied(ClusterState state, Touched touched) {
+                    public void applied(State state, Changes changes) {
                         write(state);
                     }
 
                     @Override
-                    public void restored(ClusterState state) {
+                    public void restored(State state) {
                         write(state);
                     }
 
-                    private void write(ClusterState state) {
-                        Realm realm = state.realm();
+                    private void write(State state) {
+                        InstallationIdentity realm = state.realm();
                         if (!written && realm != null) {
                             written = true;
                             Thread.ofVirtual().start(() -> file.write(realm.rootKey()));
                         }
                     }
                 });
-        Realm known = raft.state().realm();
+        InstallationIdentity known = raft.state().realm();
         if (known != null) {
             file.write(known.rootKey());
         }

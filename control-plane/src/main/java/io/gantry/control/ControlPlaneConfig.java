@@ -1,10 +1,10 @@
 package io.gantry.control;
 
 import io.gantry.common.config.Settings;
-import io.gantry.control.core.gate.Throttling;
-import io.gantry.control.core.state.Loss;
-import io.gantry.control.core.state.Policy;
-import io.gantry.control.raft.RaftConfig;
+import io.gantry.control.kernel.raft.RaftConfig;
+import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.services.ecs.core.gate.Throttling;
+import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,7 +86,7 @@ public record ControlPlaneConfig(
             if (disconnected.compareTo(SHORTEST) < 0 || disconnected.compareTo(LONGEST) > 0) {
                 settings.refuse("WORKER_DISCONNECTED_AFTER", "must be from 5s to 10m");
             }
-            Long lost = Loss.parse(settings.text("WORKER_LOST_AFTER", "60s"));
+            Long lost = DisconnectPolicy.parse(settings.text("WORKER_LOST_AFTER", "60s"));
             if (lost == null) {
                 settings.refuse("WORKER_LOST_AFTER", "must be never, or from 10s to 24h");
             }

@@ -2,10 +2,11 @@ package io.gantry.control;
 
 import io.gantry.common.http.LateHttpClient;
 import io.gantry.common.wire.SigV4Signer;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Realm;
+import io.gantry.control.admin.MemberCalls;
 import io.gantry.control.events.Neighbours;
-import io.gantry.control.raft.RaftNode;
+import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -35,7 +36,7 @@ final class EventPeers implements Neighbours, AutoCloseable {
 
     @Override
     public List<Neighbour> of(ClusterState state) {
-        Realm realm = state.realm();
+        InstallationIdentity realm = state.realm();
         if (realm == null) {
             return List.of();
         }
@@ -46,13 +47,14 @@ final class EventPeers implements Neighbours, AutoCloseable {
                 .toList();
     }
 
-    private Neighbour neighbour(String address, Realm realm) {
+    private Neighbour neighbour(String address, InstallationIdentity realm) {
         URI uri = URI.create("http://" + address + "/gantry/event-copies");
         return (after, until) ->
                 ask(uri, "{\"after\":%d,\"until\":%d}".formatted(after, until), realm);
     }
 
-    private InputStream ask(URI uri, String question, Realm realm) throws IOException {
+    private InputStream ask(URI uri, String question, InstallationIdentity realm)
+            throws IOException {
         byte[] body = question.getBytes(StandardCharsets.UTF_8);
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri).timeout(LIMIT).POST(BodyPublishers.ofByteArray(body));

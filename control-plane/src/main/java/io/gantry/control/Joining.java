@@ -1,9 +1,10 @@
 package io.gantry.control;
 
 import io.gantry.common.wire.HttpReply;
+import io.gantry.control.admin.StatusClient;
 import io.gantry.control.http.HttpServer.Page;
 import io.gantry.control.http.WaitingRoom;
-import io.gantry.control.raft.RaftNode;
+import io.gantry.control.kernel.raft.RaftNode;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

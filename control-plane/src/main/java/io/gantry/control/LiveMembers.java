@@ -1,6 +1,6 @@
 package io.gantry.control;
 
-import io.gantry.control.raft.RaftConfig;
+import io.gantry.control.kernel.raft.RaftConfig;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.gantry.control;
 
-import io.gantry.control.live.LiveStore;
+import io.gantry.control.kernel.live.LiveStore;
+import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.kernel.raft.RaftStats;
+import io.gantry.control.kernel.raft.SnapshotStats;
 import io.gantry.control.metrics.Metrics.Gauge;
-import io.gantry.control.raft.RaftNode;
-import io.gantry.control.raft.RaftStats;
-import io.gantry.control.raft.SnapshotStats;
-import io.gantry.control.session.Sessions;
+import io.gantry.control.services.ecs.agent.Sessions;
 import java.util.List;
 import java.util.function.Function;
 

@@ -1,15 +1,17 @@
 package io.gantry.control;
 
 import io.gantry.common.wire.HttpReply;
-import io.gantry.control.core.state.Cluster;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.admin.FaultCalls;
+import io.gantry.control.admin.MemberCalls;
 import io.gantry.control.http.HttpServer.Page;
-import io.gantry.control.log.LogUnavailable;
+import io.gantry.control.kernel.log.LogUnavailable;
+import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.kernel.raft.RaftStats;
+import io.gantry.control.kernel.raft.Release;
 import io.gantry.control.metrics.Metrics;
-import io.gantry.control.raft.RaftNode;
-import io.gantry.control.raft.RaftStats;
-import io.gantry.control.raft.Release;
+import io.gantry.control.services.ecs.core.state.Cluster;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Worker;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +70,7 @@ final class Pages {
     }
 
     private HttpReply status() {
-        ClusterState state = raft.state();
+        ClusterState state = ClusterState.of(raft.state());
         RaftStats stats = raft.stats();
         ObjectNode page = JsonMapper.shared().createObjectNode();
         page.put("node", node);
@@ -94,7 +96,7 @@ final class Pages {
         page.put("release", Release.OWN.name());
         page.put("level", state.level());
         page.put("knownLevel", Release.OWN.level());
-        page.put("restored", state.restored());
+        page.put("restored", state.state().restored());
         page.put("freeBytes", raft.freeBytes());
         page.set("faults", FaultCalls.list(state));
         ObjectNode tasks = page.putObject("tasks");

@@ -1,6 +1,7 @@
 package io.gantry.control;
 
-import io.gantry.control.core.state.Realm.AccessKey;
+import io.gantry.control.admin.AccessKeys;
+import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

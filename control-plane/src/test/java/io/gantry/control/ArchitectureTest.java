@@ -1,5 +1,8 @@
 package io.gantry.control;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -9,42 +12,57 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The walls of the house. ARCHITECTURE.md says why they stand where they do. */
+/** Enforces the layout that ARCHITECTURE.md describes. */
 class ArchitectureTest {
     private static final JavaClasses CONTROL_PLANE =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
                     .importPackages("io.gantry.control");
 
-    private static final String CORE = "io.gantry.control.core..";
+    private static final String[] PURE = {
+        "..control.kernel.state..",
+        "..control.kernel.resource..",
+        "..control.aws.core..",
+        "..control.services.*.core.."
+    };
+
+    /** A service may depend only on services of a later layer. Each service must be listed. */
+    private static final List<List<String>> LAYERS =
+            List.of(
+                    List.of("codedeploy"),
+                    List.of("ecs"),
+                    List.of("ec2", "logs", "secretsmanager", "ssm", "sts"));
 
     static Stream<ArchRule> rules() {
         return Stream.of(
                 classes()
                         .that()
-                        .resideInAPackage(CORE)
+                        .resideInAnyPackage(PURE)
                         .should()
-                        .onlyDependOnClassesThat()
-                        .resideInAnyPackage(
-                                "java.lang..",
-                                "java.util..",
-                                "java.time..",
-                                "io.gantry.common.check..",
-                                "io.gantry.common.model..",
-                                "io.gantry.common.table..",
-                                CORE,
-                                "software.amazon.awssdk.services..model..",
-                                "software.amazon.awssdk.utils.builder..",
-                                "com.fasterxml.jackson.annotation..",
-                                "org.jspecify.."),
+                        .onlyDependOnClassesThat(
+                                resideInAnyPackage(PURE)
+                                        .or(
+                                                resideInAnyPackage(
+                                                        "java.lang..",
+                                                        "java.util..",
+                                                        "java.time..",
+                                                        "io.gantry.common.check..",
+                                                        "io.gantry.common.model..",
+                                                        "io.gantry.common.table..",
+                                                        "software.amazon.awssdk.services..model..",
+                                                        "software.amazon.awssdk.utils.builder..",
+                                                        "com.fasterxml.jackson.annotation..",
+                                                        "org.jspecify.."))),
                 noClasses()
                         .that()
-                        .resideInAPackage(CORE)
+                        .resideInAnyPackage(PURE)
                         .should()
                         .callMethod(Instant.class, "now")
                         .orShould()
@@ -55,23 +73,76 @@ class ArchitectureTest {
                         .callMethod(UUID.class, "randomUUID")
                         .orShould()
                         .callMethod(Math.class, "random"),
-                onlyIn("org.apache.ratis..", "io.gantry.control.raft.."),
-                onlyIn("com.hazelcast..", "io.gantry.control.live.."),
+                onlyIn("org.apache.ratis..", "io.gantry.control.kernel.raft.."),
+                onlyIn("com.hazelcast..", "io.gantry.control.kernel.live.."),
                 onlyIn("io.prometheus..", "io.gantry.control.metrics.."),
                 onlyIn(
                         "io.vertx..",
                         "io.gantry.control.http..",
-                        "io.gantry.control.session..",
-                        "io.gantry.control.stream..",
+                        "io.gantry.control.services.ecs.agent..",
+                        "io.gantry.control.services.ecs.stream..",
                         "io.gantry.control"),
                 noClasses()
                         .that()
-                        .resideOutsideOfPackages("io.gantry.control.raft..", "io.gantry.control")
+                        .resideOutsideOfPackages(
+                                "io.gantry.control.kernel.raft..",
+                                "io.gantry.control.admin..",
+                                "io.gantry.control")
                         .should()
                         .dependOnClassesThat()
-                        .resideInAPackage("io.gantry.control.raft..")
+                        .resideInAPackage("io.gantry.control.kernel.raft..")
                         .as("the log is known by its interfaces, but to those who wire it"),
+                noClasses()
+                        .that()
+                        .resideInAPackage("..control.kernel..")
+                        .should()
+                        .dependOnClassesThat(
+                                resideInAPackage("io.gantry.control..")
+                                        .and(not(resideInAPackage("..control.kernel..")))
+                                        .or(resideInAPackage("software.amazon.awssdk.services..")))
+                        .as("the kernel knows no service"),
+                noClasses()
+                        .that()
+                        .resideInAPackage("..control.aws..")
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAPackage("..control.services.."),
+                classes()
+                        .that()
+                        .resideInAPackage("..control.services..")
+                        .should()
+                        .resideInAnyPackage(packagesOf(LAYERS))
+                        .as("each service is in a layer"),
                 slices().matching("io.gantry.control.(**)").should().beFreeOfCycles());
+    }
+
+    private static String[] packagesOf(List<List<String>> layers) {
+        return layers.stream()
+                .flatMap(List::stream)
+                .map(service -> "io.gantry.control.services." + service + "..")
+                .toArray(String[]::new);
+    }
+
+    static Stream<ArchRule> layers() {
+        return IntStream.range(0, LAYERS.size())
+                .boxed()
+                .flatMap(
+                        layer ->
+                                LAYERS.get(layer).stream()
+                                        .map(service -> dependsOnlyDownwards(service, layer)));
+    }
+
+    private static ArchRule dependsOnlyDownwards(String service, int layer) {
+        String own = "io.gantry.control.services." + service + "..";
+        return noClasses()
+                .that()
+                .resideInAPackage(own)
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage(packagesOf(LAYERS.subList(0, layer + 1)))
+                                .and(not(resideInAPackage(own))))
+                .allowEmptyShould(true)
+                .as(service + " depends only on lower services");
     }
 
     private static ArchRule onlyIn(String library, String... packages) {
@@ -85,7 +156,7 @@ class ArchitectureTest {
     }
 
     @ParameterizedTest
-    @MethodSource("rules")
+    @MethodSource({"rules", "layers"})
     void holds(ArchRule rule) {
         rule.check(CONTROL_PLANE);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.config.SettingsException;
-import io.gantry.control.core.state.Policy;
+import io.gantry.control.kernel.state.Policy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.gantry.common.disk.DiskException;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.HeapGrowth;
-import io.gantry.control.raft.RemovedException;
+import io.gantry.control.kernel.raft.RemovedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,9 +1,8 @@
 package io.gantry.launcher;
 
-import io.gantry.common.check.Check;
 import io.gantry.common.config.Amount;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.raft.Backup;
+import io.gantry.control.kernel.raft.Backup;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.forecast.BadQuestion;
 import io.gantry.simulator.forecast.Change;
 import io.gantry.simulator.forecast.Forecast;
@@ -144,14 +143,14 @@ final class ForecastOptions {
             throw new IOException(
                     "--from is missing. Save a snapshot first: gantry snapshot save FILE");
         }
-        ClusterState state = Backup.read(file);
-        int others = state.accounts().namespaces().size();
+        ClusterState state = ClusterState.of(Backup.read(file));
+        int others = state.state().regions().size();
         if (others > 0) {
             System.err.println(
                     "The snapshot has %d more regions or accounts, which are left out."
                             .formatted(others));
         }
-        return state.in(Check.present(state.realm(), "realm").home(), state);
+        return ClusterState.of(state.state().homeOnly());
     }
 
     private List<Incident> incidents() throws IOException {

@@ -1,6 +1,6 @@
 package io.gantry.launcher;
 
-import io.gantry.control.core.state.RequestFault;
+import io.gantry.control.aws.core.RequestFault;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

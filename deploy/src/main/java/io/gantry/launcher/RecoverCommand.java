@@ -2,9 +2,9 @@ package io.gantry.launcher;
 
 import io.gantry.common.config.Settings;
 import io.gantry.control.ControlPlaneConfig;
-import io.gantry.control.raft.RaftConfig;
-import io.gantry.control.raft.Recovery;
-import io.gantry.control.raft.Recovery.Findings;
+import io.gantry.control.kernel.raft.RaftConfig;
+import io.gantry.control.kernel.raft.Recovery;
+import io.gantry.control.kernel.raft.Recovery.Findings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,7 +1,7 @@
 package io.gantry.launcher;
 
-import io.gantry.control.raft.Recovery;
-import io.gantry.control.raft.Recovery.Findings;
+import io.gantry.control.kernel.raft.Recovery;
+import io.gantry.control.kernel.raft.Recovery.Findings;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.gantry.launcher;
 
-import io.gantry.control.core.state.RequestFault;
+import io.gantry.control.aws.core.RequestFault;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.gantry.launcher;
 
-import io.gantry.control.raft.Backup;
+import io.gantry.control.kernel.raft.Backup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,7 +1,7 @@
 package io.gantry.launcher;
 
-import io.gantry.control.raft.Backup;
-import io.gantry.control.raft.Backup.Summary;
+import io.gantry.control.kernel.raft.Backup;
+import io.gantry.control.kernel.raft.Backup.Summary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

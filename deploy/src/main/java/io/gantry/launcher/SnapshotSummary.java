@@ -1,6 +1,6 @@
 package io.gantry.launcher;
 
-import io.gantry.control.raft.Backup.Summary;
+import io.gantry.control.kernel.raft.Backup.Summary;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 

@@ -2,8 +2,8 @@ package io.gantry.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.net.TestPorts;
 import io.gantry.launcher.Installation.EngineKind;
-import io.gantry.system.FreePorts;
 import io.gantry.system.GantryScript;
 import io.gantry.system.GantryScript.Result;
 import java.net.InetAddress;
@@ -43,7 +43,7 @@ final class LauncherIT {
     @BeforeEach
     void choosePlace() {
         home = directory.resolve("an installation");
-        port = FreePorts.first(21_000, 50);
+        port = TestPorts.reserve(50);
     }
 
     @AfterEach

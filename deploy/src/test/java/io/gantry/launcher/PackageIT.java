@@ -2,7 +2,7 @@ package io.gantry.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.system.FreePorts;
+import io.gantry.common.net.TestPorts;
 import io.gantry.system.PackedProgram;
 import java.io.IOException;
 import java.net.URI;
@@ -58,7 +58,7 @@ final class PackageIT {
         }
         assertThatItsCacheFits(program, "launcher");
 
-        int port = FreePorts.first(19_000, 10);
+        int port = TestPorts.reserve(10);
         Path data = directory.resolve("node");
         Process node =
                 gantry(

@@ -2,7 +2,7 @@ package io.gantry.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.core.state.RequestFault;
+import io.gantry.control.aws.core.RequestFault;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

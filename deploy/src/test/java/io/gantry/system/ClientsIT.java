@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.gantry.common.net.TestPorts;
 import io.gantry.system.GantryScript.Result;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,7 +91,7 @@ final class ClientsIT {
             return;
         }
         Path home = directory.resolve("installation");
-        int port = FreePorts.first(23_000, 50);
+        int port = TestPorts.reserve(50);
         gantry = GantryScript.packed(directory, home);
         Result up =
                 gantry.run(("up --engine process --nodes 1 --workers 1 --port " + port).split(" "));

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Container;
+import io.gantry.common.net.TestPorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -25,7 +26,6 @@ import org.testcontainers.lifecycle.Startables;
 final class ContainerCluster implements AutoCloseable {
     static final int SIZE = 3;
     private static final int PORT = 8700;
-    private static final int FIRST_PORT = 18_000;
     private static final String CREDENTIALS = "/credentials/root";
     private static final String TASK_CLUSTER_LABEL = "com.amazonaws.ecs.cluster";
     private static final String AGENT_LABEL = "io.gantry.agent";
@@ -56,7 +56,7 @@ final class ContainerCluster implements AutoCloseable {
                         Network.builder()
                                 .createNetworkCmdModifier(command -> command.withInternal(true))
                                 .build());
-        int base = FreePorts.first(FIRST_PORT, SIZE);
+        int base = TestPorts.reserve(SIZE);
         nodes =
                 Stream.iterate(1, i -> i <= SIZE, i -> i + 1)
                         .map(i -> node("n" + i, base + i - 1, inner, credentials))

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import software.amazon.awssdk.services.ecs.model.Task;
  * <p>Each fault happens once or a few times; {@code -Dgantry.system=full} is for twenty kills and
  * ten pauses.
  */
+@Tag("full")
 final class FaultsIT {
     private static final boolean FULL = "full".equals(System.getProperty("gantry.system"));
     private static final int KILLS = FULL ? 20 : 3;

@@ -7,18 +7,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A whole installation under load, with one fault after the other. A short one is part of every
- * build; {@code -Dgantry.soak=PT24M} makes it a long one, {@code -Dgantry.soak.seed} repeats one.
+ * A whole installation under load, with one fault after the other. A short one is part of the full
+ * test run; {@code -Dgantry.soak=PT24M} makes it a long one, {@code -Dgantry.soak.seed} repeats
+ * one.
  */
+@Tag("full")
 final class SoakIT {
     private static final Duration LENGTH =
             Duration.parse(System.getProperty("gantry.soak", "PT1M"));
-    private static final long SEED = Long.getLong("gantry.soak.seed", System.nanoTime());
+    private static final long SEED =
+            Long.getLong("gantry.soak.seed", Long.getLong("gantry.seed", 1));
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.net.TestPorts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.Reader;
@@ -30,7 +31,7 @@ final class SoakInstallation implements AutoCloseable {
 
     static SoakInstallation start(Path directory) throws IOException {
         int count = NODES.size() + WORKERS.size();
-        int port = FreePorts.first(21_000, count * PORTS_PER_PROCESS);
+        int port = TestPorts.reserve(count * PORTS_PER_PROCESS);
         var installation = new SoakInstallation(directory, port);
         try {
             installation.gantry(

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -36,6 +37,7 @@ import software.amazon.awssdk.services.ecs.model.Task;
  * each strategy, which takes ten minutes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 final class StagesIT {
     private static final boolean FULL = "full".equals(System.getProperty("gantry.system"));
     private static final int DESIRED = 2;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.DockerClient;
 import io.gantry.common.config.Settings;
+import io.gantry.common.net.TestPorts;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.worker.WorkerAgent;
@@ -44,7 +45,7 @@ final class WholeCluster implements AutoCloseable {
     static WholeCluster start(Path directory) throws IOException {
         Path key = directory.resolve("root-credentials");
         Files.writeString(key, Api.CREDENTIALS);
-        int port = FreePorts.first(20_000, 10);
+        int port = TestPorts.reserve(10);
         URI url = URI.create("http://127.0.0.1:" + port);
         ControlPlane plane =
                 ControlPlane.start(

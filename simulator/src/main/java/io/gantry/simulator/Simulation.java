@@ -1,9 +1,9 @@
 package io.gantry.simulator;
 
 import io.gantry.common.model.Resources;
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.raft.StateCopy.Applied;
+import io.gantry.control.kernel.raft.ReplicatedState.Applied;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.check.AnswersAgree;
 import io.gantry.simulator.check.Checks;
 import io.gantry.simulator.check.EverythingIsWell;
@@ -184,6 +184,6 @@ public final class Simulation {
 
     /** The state in the end. */
     public ClusterState state() {
-        return world.group().running().getFirst().state();
+        return ClusterState.of(world.group().running().getFirst().state());
     }
 }

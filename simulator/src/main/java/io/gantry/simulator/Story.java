@@ -1,9 +1,9 @@
 package io.gantry.simulator;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.simulator.check.Invariant;
 import io.gantry.simulator.check.Step;
 import io.gantry.simulator.node.WorkerMachine;

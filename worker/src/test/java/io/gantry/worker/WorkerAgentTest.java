@@ -7,8 +7,8 @@ import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.net.TestPorts;
 import io.vertx.core.http.ServerWebSocket;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -110,11 +110,8 @@ final class WorkerAgentTest {
     void aContainerFindsItsMetadata() throws Exception {
         int port;
         int introspectionPort;
-        try (ServerSocket free = new ServerSocket(0);
-                ServerSocket another = new ServerSocket(0)) {
-            port = free.getLocalPort();
-            introspectionPort = another.getLocalPort();
-        }
+        port = TestPorts.reserve();
+        introspectionPort = TestPorts.reserve();
         try (FakeNode node = new FakeNode();
                 WorkerAgent worker = worker(node, port, introspectionPort)) {
             ServerWebSocket socket = node.connection();
@@ -183,9 +180,7 @@ final class WorkerAgentTest {
     @Test
     void keysOfRolesStayOffTheDisk() throws Exception {
         int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        port = TestPorts.reserve();
         var role =
                 new AcsTask.RoleCredentials(
                         "credentials-1",

@@ -103,6 +103,14 @@ public final class Api {
         return this;
     }
 
+    /** Adds the operations of another API of the same service. */
+    public Api include(Api other) {
+        other.operations.forEach(
+                (key, added) -> Check.that(operations.put(key, added) == null, key));
+        unvalidated.addAll(other.unvalidated);
+        return this;
+    }
+
     /** What to throw for requests that break their model, given each complaint as AWS words it. */
     public Api violations(Function<List<String>, ? extends RuntimeException> exception) {
         this.violations = exception;

@@ -1,7 +1,7 @@
 package io.gantry.control.events;
 
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.log.Witness;
+import io.gantry.control.kernel.log.ApplyListener;
+import io.gantry.control.kernel.state.State;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * all that they consist of, but each holds on to what it has replaced; so there is a limit, beyond
  * which some are left out.
  */
-final class Backlog implements Witness {
+final class Backlog implements ApplyListener {
     private static final int MOST_STATES = 20_000;
 
     /** Gathers what follows soon, so that one look and one write do for many commands. */
@@ -26,10 +26,10 @@ final class Backlog implements Witness {
     private volatile @Nullable Thread waiting;
 
     /** An entry of the log. */
-    record Span(ClusterState before, List<ClusterState> after) {}
+    record Span(State before, List<State> after) {}
 
     @Override
-    public void applied(ClusterState before, List<ClusterState> after) {
+    public void applied(State before, List<State> after) {
         if (states.get() >= MOST_STATES) {
             return;
         }

@@ -1,8 +1,8 @@
 package io.gantry.control.events;
 
 import io.gantry.common.time.Clock;
-import io.gantry.control.core.event.EventId;
 import io.gantry.control.events.EventStream.Beginning;
+import io.gantry.control.services.ecs.core.event.EventId;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;

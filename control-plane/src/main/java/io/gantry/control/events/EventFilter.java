@@ -1,9 +1,9 @@
 package io.gantry.control.events;
 
 import io.gantry.common.model.Arn;
-import io.gantry.control.api.EventForm.Told;
-import io.gantry.control.core.state.Realm;
+import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.operator.OperatorRefused;
+import io.gantry.control.services.ecs.api.EventForm.Told;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -40,7 +40,7 @@ record EventFilter(
      * @param realm the region and the account of the reader
      * @throws OperatorRefused if there are any that nobody knows
      */
-    static EventFilter of(JsonNode request, Set<String> others, Realm realm) {
+    static EventFilter of(JsonNode request, Set<String> others, InstallationIdentity realm) {
         var unknown = new TreeSet<>(request.propertyNames());
         unknown.removeAll(MEMBERS);
         unknown.removeAll(others);

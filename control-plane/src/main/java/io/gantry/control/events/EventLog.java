@@ -2,8 +2,8 @@ package io.gantry.control.events;
 
 import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Identity;
-import io.gantry.control.core.state.Realm;
-import io.gantry.control.log.Witness;
+import io.gantry.control.kernel.log.ApplyListener;
+import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.operator.OperatorDownload;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ public final class EventLog implements AutoCloseable {
     }
 
     /** Is to see what the node applies. */
-    public Witness witness() {
+    public ApplyListener witness() {
         return backlog;
     }
 
@@ -45,7 +45,7 @@ public final class EventLog implements AutoCloseable {
             Path directory,
             Duration retention,
             long bytes,
-            Function<Identity, @Nullable Realm> realms,
+            Function<Identity, @Nullable InstallationIdentity> realms,
             Neighbours neighbours)
             throws IOException {
         EventStore opened =

@@ -3,10 +3,10 @@ package io.gantry.control.events;
 import io.gantry.common.config.Amount;
 import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Identity;
-import io.gantry.control.core.event.EventId;
-import io.gantry.control.core.state.Realm;
+import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.operator.OperatorRefused;
+import io.gantry.control.services.ecs.core.event.EventId;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.DateTimeException;
@@ -31,11 +31,14 @@ final class EventStream implements OperatorDownload {
     private static final int MOST_STREAMS = 500;
 
     private final EventStore store;
-    private final Function<Identity, @Nullable Realm> realms;
+    private final Function<Identity, @Nullable InstallationIdentity> realms;
     private final Clock clock;
     private final AtomicInteger open = new AtomicInteger();
 
-    EventStream(EventStore store, Function<Identity, @Nullable Realm> realms, Clock clock) {
+    EventStream(
+            EventStore store,
+            Function<Identity, @Nullable InstallationIdentity> realms,
+            Clock clock) {
         this.store = store;
         this.realms = realms;
         this.clock = clock;
@@ -61,7 +64,7 @@ final class EventStream implements OperatorDownload {
 
     @Override
     public Content open(JsonNode request, Identity caller) {
-        Realm realm = realms.apply(caller);
+        InstallationIdentity realm = realms.apply(caller);
         if (realm == null) {
             throw OperatorRefused.unavailable("This node does not know the installation yet.");
         }

@@ -1,6 +1,6 @@
 package io.gantry.control.events;
 
-import io.gantry.control.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

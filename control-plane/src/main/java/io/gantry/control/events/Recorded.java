@@ -1,7 +1,7 @@
 package io.gantry.control.events;
 
-import io.gantry.control.api.EventForm.Told;
-import io.gantry.control.core.event.EventId;
+import io.gantry.control.services.ecs.api.EventForm.Told;
+import io.gantry.control.services.ecs.core.event.EventId;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

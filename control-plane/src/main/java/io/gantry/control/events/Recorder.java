@@ -1,13 +1,14 @@
 package io.gantry.control.events;
 
 import io.gantry.common.time.Clock;
-import io.gantry.control.api.EventForm;
-import io.gantry.control.core.event.EventId;
-import io.gantry.control.core.event.Happening;
-import io.gantry.control.core.event.Happenings;
-import io.gantry.control.core.state.ClusterState;
 import io.gantry.control.events.Backlog.Span;
 import io.gantry.control.events.Neighbours.Neighbour;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.api.EventForm;
+import io.gantry.control.services.ecs.core.event.EventDeriver;
+import io.gantry.control.services.ecs.core.event.EventId;
+import io.gantry.control.services.ecs.core.event.Happening;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -92,7 +93,7 @@ final class Recorder implements AutoCloseable {
     }
 
     private void record(Span span) throws IOException {
-        ClusterState before = span.before();
+        ClusterState before = ClusterState.of(span.before());
         if (before.sequence() > next.to()) {
             write(true);
             fill(before);
@@ -103,7 +104,8 @@ final class Recorder implements AutoCloseable {
                 return;
             }
         }
-        for (ClusterState after : span.after()) {
+        for (State state : span.after()) {
+            ClusterState after = ClusterState.of(state);
             // A node that has been started again applies some commands again.
             if (after.sequence() > next.to()) {
                 add(before, after);
@@ -115,17 +117,17 @@ final class Recorder implements AutoCloseable {
     private void add(ClusterState before, ClusterState after) {
         var ordinal = new AtomicInteger();
         add(before, after, ordinal);
-        after.accounts()
-                .namespaces()
+        after.state()
+                .regions()
                 .forEachChange(
-                        before.accounts().namespaces(),
+                        before.state().regions(),
                         (elsewhere, _) -> add(before.in(elsewhere), after.in(elsewhere), ordinal));
         next.cover(after.sequence(), after.nowMillis());
     }
 
     /** What has happened in one region and account. */
     private void add(ClusterState before, ClusterState after, AtomicInteger ordinal) {
-        List<Happening> happenings = Happenings.between(before, after);
+        List<Happening> happenings = EventDeriver.between(before, after);
         if (!happenings.isEmpty()) {
             var form = new EventForm(after);
             for (Happening each : happenings) {

@@ -1,9 +1,10 @@
 package io.gantry.control.metrics;
 
 import io.gantry.common.time.Clock;
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.command.Reply;
-import io.gantry.control.log.CommandLog;
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Histogram;
@@ -50,7 +51,7 @@ public final class MeteredLog implements CommandLog {
     private static Command asked(Command command) {
         return switch (command) {
             case Command.Within(_, var meant) -> asked(meant);
-            case Command.Once(_, var meant) -> meant;
+            case Command.Idempotent(_, var meant) -> meant;
             default -> command;
         };
     }
@@ -62,7 +63,7 @@ public final class MeteredLog implements CommandLog {
                         : committed.reply() instanceof Reply.Refused ? "refused" : "applied";
         latency.labels(command.getClass().getSimpleName(), outcome)
                 .observe((clock.nanoTime() - startNanos) / NANOS_PER_SECOND);
-        if (committed != null && committed.reply() instanceof Reply.Started started) {
+        if (committed != null && committed.reply() instanceof EcsReply.Started started) {
             placements.labels("placed").inc(started.started().size());
             placements.labels("refused").inc(started.refused().size());
         }

@@ -2,12 +2,12 @@ package io.gantry.control.metrics;
 
 import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Dispatcher;
-import io.gantry.control.core.state.Cluster;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Realm;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Worker;
-import io.gantry.control.log.CommandLog;
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.core.state.Cluster;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
@@ -117,7 +117,7 @@ public final class Metrics implements Dispatcher.Observer {
 
     /** Clusters of other regions and accounts are told apart by these. */
     private static String label(ClusterState home, ClusterState there, String cluster) {
-        Realm realm = there.realm();
+        InstallationIdentity realm = there.realm();
         return realm == null || home.isHome(realm.home()) ? cluster : realm.home() + ":" + cluster;
     }
 

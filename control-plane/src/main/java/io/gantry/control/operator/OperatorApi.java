@@ -7,7 +7,7 @@ import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
-import io.gantry.control.log.LogUnavailable;
+import io.gantry.control.kernel.log.LogUnavailable;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

@@ -1,10 +1,11 @@
 package io.gantry.control.agent;
 
+import io.gantry.common.net.TestPorts;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.ControlPlaneConfig.Auth;
 import io.gantry.control.ControlPlaneConfig.Peer;
-import io.gantry.control.core.gate.Throttling;
+import io.gantry.control.services.ecs.core.gate.Throttling;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -27,8 +27,6 @@ final class ControlNode implements AutoCloseable {
     static final String ACCESS_KEY = "AKIDEXAMPLE";
     static final String SECRET = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY";
     private static final String HOST = "127.0.0.1";
-    private static final int LOWEST_PORT = 12_000;
-    private static final int HIGHEST_PORT = 32_000;
     private static final int PORTS = 3;
     private static final long PATIENCE_NANOS = 40_000_000_000L;
     private static final long PAUSE_NANOS = 50_000_000L;
@@ -110,13 +108,7 @@ final class ControlNode implements AutoCloseable {
     }
 
     private static Peer peer(String id) {
-        var random = ThreadLocalRandom.current();
-        while (true) {
-            int base = random.nextInt(LOWEST_PORT, HIGHEST_PORT);
-            if (areFree(base)) {
-                return new Peer(id, HOST, base);
-            }
-        }
+        return new Peer(id, HOST, TestPorts.reserve(PORTS));
     }
 
     /** A node that was closed while it joined the live store gives its port back only then. */

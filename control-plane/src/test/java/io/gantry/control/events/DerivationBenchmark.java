@@ -2,12 +2,12 @@ package io.gantry.control.events;
 
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
-import io.gantry.control.core.Lab;
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.TaskDefinitionKey;
-import io.gantry.control.core.transition.Transitions;
-import io.gantry.control.log.Witness;
+import io.gantry.control.kernel.log.ApplyListener;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Transitions;
+import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -43,17 +43,20 @@ final class DerivationBenchmark {
     }
 
     /** Microseconds of this thread's work for each command, in entries as the log makes them. */
-    private double apply(Witness witness) {
+    private double apply(ApplyListener witness) {
         ClusterState state = begin;
         long began = THREADS.getCurrentThreadCpuTime();
         for (int i = 0; i < TASKS; i += BATCH) {
             ClusterState before = state;
             var after = new ArrayList<ClusterState>(BATCH);
             for (Command command : commands.subList(i, i + BATCH)) {
-                state = Transitions.apply(state, command, begin.nowMillis()).state();
+                state =
+                        ClusterState.of(
+                                Transitions.apply(state.state(), command, begin.nowMillis())
+                                        .state());
                 after.add(state);
             }
-            witness.applied(before, after);
+            witness.applied(before.state(), after.stream().map(ClusterState::state).toList());
         }
         return (THREADS.getCurrentThreadCpuTime() - began) / 1e3 / TASKS;
     }
@@ -61,7 +64,7 @@ final class DerivationBenchmark {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var benchmark = new DerivationBenchmark();
         for (int round = 0; round < ROUNDS; round++) {
-            double without = benchmark.apply(Witness.NOBODY);
+            double without = benchmark.apply(ApplyListener.NOBODY);
             Path directory = Files.createTempDirectory("events");
             var limits = new EventStore.Limits(Duration.ofDays(1), 1L << 30);
             try (var store = EventStore.open(directory, limits, Clock.system())) {

@@ -3,8 +3,8 @@ package io.gantry.control.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.time.VirtualTime;
-import io.gantry.control.api.EventForm.Told;
-import io.gantry.control.core.event.EventId;
+import io.gantry.control.services.ecs.api.EventForm.Told;
+import io.gantry.control.services.ecs.core.event.EventId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -3,11 +3,11 @@ package io.gantry.control.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.time.Clock;
-import io.gantry.control.core.Lab;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Namespace;
-import io.gantry.control.core.state.Realm;
-import io.gantry.control.core.state.TaskDefinitionKey;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Nodes that see the same history, or parts of it. */
 class RecorderTest {
     private static final Clock CLOCK = Clock.system();
-    private static final Namespace HOME = new Namespace("us-east-1", "123456789012");
+    private static final AccountRegion HOME = new AccountRegion("us-east-1", "123456789012");
     private static final Pattern EVENT = Pattern.compile("(?m)^id: (.*)\ndata: ");
 
     @TempDir private Path directory;
@@ -41,7 +41,7 @@ class RecorderTest {
         live(null);
     }
 
-    private void live(@Nullable Namespace namespace) {
+    private void live(@Nullable AccountRegion namespace) {
         history.clear();
         var lab = new Lab(3, namespace);
         TaskDefinitionKey web = lab.definition("web", Lab.SMALL);
@@ -65,7 +65,7 @@ class RecorderTest {
         var backlog = new Backlog();
         try (var recorder = new Recorder(backlog, store, CLOCK)) {
             for (int i = from; i < to; i++) {
-                backlog.applied(history.get(i), List.of(history.get(i + 1)));
+                backlog.applied(history.get(i).state(), List.of(history.get(i + 1).state()));
             }
             recorder.start(neighbours);
             store.await(history.get(to).sequence() - 1, Duration.ofSeconds(10));
@@ -76,9 +76,13 @@ class RecorderTest {
         return told(store, HOME, parameters);
     }
 
-    private static String told(EventStore store, Namespace reader, String... parameters)
+    private static String told(EventStore store, AccountRegion reader, String... parameters)
             throws IOException {
-        var realm = new Realm(reader.region(), reader.account(), new Realm.AccessKey("A", "S"));
+        var realm =
+                new InstallationIdentity(
+                        reader.region(),
+                        reader.account(),
+                        new InstallationIdentity.AccessKey("A", "S"));
         ObjectNode request = JsonMapper.shared().createObjectNode().put("follow", "false");
         for (int i = 0; i < parameters.length; i += 2) {
             request.put(parameters[i], parameters[i + 1]);
@@ -170,7 +174,7 @@ class RecorderTest {
 
     @Test
     void readersSeeWhatHappensInTheirRegionOnly() throws Exception {
-        var elsewhere = new Namespace("eu-west-1", HOME.account());
+        var elsewhere = new AccountRegion("eu-west-1", HOME.account());
         live(elsewhere);
         EventStore store = complete();
         assertThat(ids(told(store, "since", "1d"))).isEmpty();

@@ -7,7 +7,7 @@ import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.SigV4;
-import io.gantry.control.log.LogUnavailable;
+import io.gantry.control.kernel.log.LogUnavailable;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

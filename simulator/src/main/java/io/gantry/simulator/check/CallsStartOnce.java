@@ -2,7 +2,7 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Task;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.gantry.simulator.check;
 
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.raft.StateCopy.Applied;
+import io.gantry.control.kernel.raft.ReplicatedState.Applied;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.node.World;
 import io.gantry.simulator.rule.Broken;
 import io.gantry.worker.core.ContainerKey;
@@ -40,9 +40,9 @@ public final class Checks {
 
     /** A node has applied an entry. */
     public void applied(String node, List<Command> commands, Applied done) {
-        ClusterState before = done.before();
+        ClusterState before = ClusterState.of(done.before());
         for (int i = 0; i < done.after().size(); i++) {
-            ClusterState after = done.after().get(i);
+            ClusterState after = ClusterState.of(done.after().get(i));
             if (after.sequence() > furthest) {
                 furthest = after.sequence();
                 replicas.first(after);

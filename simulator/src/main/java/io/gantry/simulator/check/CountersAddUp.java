@@ -2,12 +2,12 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.core.state.Cluster;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Deployment;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.state.Cluster;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Task.Status;
 import java.util.List;
 
 /** Counters and indexes say what a count from scratch says. Looked at now and then. */

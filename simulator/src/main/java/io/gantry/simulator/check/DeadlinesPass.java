@@ -2,8 +2,8 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.core.command.Command.Tick;
-import io.gantry.control.core.state.Deadline;
+import io.gantry.control.kernel.state.Command.Tick;
+import io.gantry.control.kernel.state.Deadline;
 
 /** What was due is done once the clock has struck, and not again and again. */
 final class DeadlinesPass implements Invariant {

@@ -2,9 +2,9 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.worker.core.ContainerKey;
 import java.util.HashSet;
 import java.util.Set;

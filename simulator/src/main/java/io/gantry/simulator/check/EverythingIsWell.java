@@ -1,12 +1,12 @@
 package io.gantry.simulator.check;
 
 import io.gantry.common.model.TaskId;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Deployment;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Task.Status;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.simulator.log.LogNode;
 import io.gantry.simulator.node.WorkerMachine;
 import io.gantry.simulator.node.World;
@@ -90,7 +90,7 @@ public final class EverythingIsWell {
                                         first.state().sequence()));
             }
         }
-        ClusterState state = first.state();
+        ClusterState state = ClusterState.of(first.state());
         state.workers().forEach((id, worker) -> addIfAway(worker, trouble));
         state.workers().forEach((id, worker) -> leftovers.addIfAny(state, worker, trouble));
         state.services().forEach((key, service) -> addIfIncomplete(state, service, trouble));

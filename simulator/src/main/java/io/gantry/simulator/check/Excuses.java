@@ -1,12 +1,12 @@
 package io.gantry.simulator.check;
 
 import io.gantry.common.model.Resources;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Deployment;
-import io.gantry.control.core.state.Footprint;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.TaskDefinitionRow;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.Footprint;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.simulator.node.Image;
 import java.util.List;
 import java.util.Objects;

@@ -2,9 +2,9 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Task.Container;
-import io.gantry.control.core.state.TaskDefinitionRow;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Task.Container;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.simulator.node.Image;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

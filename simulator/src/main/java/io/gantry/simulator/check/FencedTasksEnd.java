@@ -2,9 +2,9 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.core.state.Loss;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.worker.core.ContainerKey;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,7 +49,7 @@ final class FencedTasksEnd implements Invariant {
     }
 
     private void check(Step step, Task task) {
-        Loss loss = task.loss();
+        DisconnectPolicy loss = task.loss();
         Worker worker = step.before().workers().get(task.worker());
         Worker still = step.after().workers().get(task.worker());
         boolean fenced =

@@ -1,8 +1,8 @@
 package io.gantry.simulator.check;
 
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.Map;
 
 /** Tasks of services that stay on a draining machine for no good reason. */

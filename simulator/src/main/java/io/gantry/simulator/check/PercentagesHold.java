@@ -2,12 +2,12 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.core.command.Command.CommitPlan;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Task.Health;
-import io.gantry.control.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Task.Health;
+import io.gantry.control.services.ecs.core.state.Task.Status;
 import java.util.function.Predicate;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 

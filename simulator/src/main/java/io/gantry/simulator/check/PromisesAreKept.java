@@ -2,9 +2,9 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.simulator.node.World;
 import java.util.Map;
 import java.util.Set;
@@ -41,7 +41,7 @@ public final class PromisesAreKept implements Invariant {
 
     @Override
     public void settled(World world) {
-        ClusterState state = world.group().running().getFirst().state();
+        ClusterState state = ClusterState.of(world.group().running().getFirst().state());
         wishes.forEach(
                 (key, wish) -> {
                     Service service = state.services().get(key);

@@ -2,8 +2,8 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.core.command.Command.CommitPlan;
-import io.gantry.control.core.state.Task.Health;
+import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
+import io.gantry.control.services.ecs.core.state.Task.Health;
 
 /** The scheduler stops no task that a user has protected, unless it is unhealthy. */
 final class ProtectedTasksStay implements Invariant {

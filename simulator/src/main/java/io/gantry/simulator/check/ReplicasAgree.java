@@ -2,7 +2,7 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.log.States;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -34,7 +34,7 @@ final class ReplicasAgree {
         }
         for (ClusterState known : kept) {
             if (known.sequence() == state.sequence()) {
-                String found = States.difference(known, state);
+                String found = States.difference(known.state(), state.state());
                 unless(
                         found == null,
                         "ReplicasAgree: %s differs from the first node after command %d in %s",

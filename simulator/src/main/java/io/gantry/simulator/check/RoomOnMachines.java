@@ -4,9 +4,9 @@ import static io.gantry.simulator.rule.Broken.unless;
 
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.HashSet;
 import java.util.List;
 

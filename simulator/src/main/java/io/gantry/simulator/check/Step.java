@@ -1,8 +1,8 @@
 package io.gantry.simulator.check;
 
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Task;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Task;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

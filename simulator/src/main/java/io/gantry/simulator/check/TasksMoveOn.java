@@ -2,8 +2,8 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Task.Status;
 import org.jspecify.annotations.Nullable;
 
 /** A task never goes back: not from RUNNING to PENDING, and not from its end to anything. */

@@ -1,10 +1,10 @@
 package io.gantry.simulator.forecast;
 
 import io.gantry.common.model.Resources;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.simulator.forecast.Report.Happened;
 import io.gantry.simulator.forecast.Report.LostTask;
 import io.gantry.simulator.forecast.Report.Room;

@@ -1,8 +1,8 @@
 package io.gantry.simulator.forecast;
 
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.simulator.Story;
 import io.gantry.simulator.check.Step;
 import io.gantry.simulator.load.Client;

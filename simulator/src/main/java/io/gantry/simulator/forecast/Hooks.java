@@ -1,7 +1,7 @@
 package io.gantry.simulator.forecast;
 
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.lead.HookTargets;
+import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.net.URI;
 import java.util.List;
 import java.util.Objects;

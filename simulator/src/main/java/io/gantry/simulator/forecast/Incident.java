@@ -1,6 +1,6 @@
 package io.gantry.simulator.forecast;
 
-import io.gantry.control.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.time.Duration;
 
 /** Something that happens to an installation. */

@@ -4,12 +4,12 @@ import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Realm;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Task.Status;
-import io.gantry.control.core.state.Worker;
-import io.gantry.control.session.Payloads;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.agent.Payloads;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.simulator.node.WorkerMachine;
 import io.gantry.simulator.node.World;
 import io.gantry.worker.core.AgentEvent.Health;
@@ -78,7 +78,7 @@ final class Inheritance {
     }
 
     private String arn(Worker worker) {
-        Realm realm = Check.present(state.realm(), "realm");
+        InstallationIdentity realm = Check.present(state.realm(), "realm");
         String name = "container-instance/" + worker.cluster() + '/' + worker.id();
         return Arn.ecs(realm.region(), realm.account(), name).toString();
     }

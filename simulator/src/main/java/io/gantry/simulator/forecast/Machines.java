@@ -1,7 +1,7 @@
 package io.gantry.simulator.forecast;
 
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;

@@ -1,9 +1,9 @@
 package io.gantry.simulator.forecast;
 
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.TaskDefinitionKey;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.simulator.load.Client;
 import io.gantry.simulator.load.Client.Result;
 import java.util.List;

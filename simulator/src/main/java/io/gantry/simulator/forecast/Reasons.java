@@ -1,11 +1,11 @@
 package io.gantry.simulator.forecast;
 
 import io.gantry.common.model.Resources;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.TaskDefinitionRow;
-import io.gantry.control.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.gantry.simulator.forecast;
 
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.ServiceDeployment;
-import io.gantry.control.core.state.ServiceDeployment.Status;
-import io.gantry.control.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ServiceDeployment;
+import io.gantry.control.services.ecs.core.state.ServiceDeployment.Status;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 

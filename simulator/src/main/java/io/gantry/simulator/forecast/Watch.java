@@ -1,14 +1,14 @@
 package io.gantry.simulator.forecast;
 
 import io.gantry.common.model.TaskId;
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Deployment.Rollout;
-import io.gantry.control.core.state.Service;
-import io.gantry.control.core.state.ServiceKey;
-import io.gantry.control.core.state.Task;
-import io.gantry.control.core.state.Task.Status;
-import io.gantry.control.raft.StateCopy.Applied;
+import io.gantry.control.kernel.raft.ReplicatedState.Applied;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.simulator.check.Step;
 import io.gantry.simulator.node.World;
 import io.gantry.worker.core.ContainerKey;
@@ -55,9 +55,9 @@ final class Watch implements World.Observer {
 
     @Override
     public void applied(String node, List<Command> commands, Applied done) {
-        ClusterState before = done.before();
+        ClusterState before = ClusterState.of(done.before());
         for (int i = 0; i < done.after().size(); i++) {
-            ClusterState after = done.after().get(i);
+            ClusterState after = ClusterState.of(done.after().get(i));
             if (after.sequence() > state.sequence()) {
                 steps.accept(new Step(commands.get(i), before, after));
                 state = after;

@@ -2,7 +2,7 @@ package io.gantry.simulator.load;
 
 import static io.gantry.simulator.check.PromisesAreKept.GONE;
 
-import io.gantry.control.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.simulator.load.Client.Result;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.gantry.simulator.log;
 
-import io.gantry.control.core.transition.Transition;
+import io.gantry.control.kernel.state.Transition;
 import io.gantry.simulator.net.Network;
 import io.gantry.simulator.time.Agenda;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.gantry.simulator.log;
 
 import io.gantry.common.time.Timers;
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.command.Reply;
-import io.gantry.control.log.CommandLog.Committed;
-import io.gantry.control.log.LogUnavailable;
-import io.gantry.control.raft.LogCodec;
-import io.gantry.control.raft.StateCopy.Batch;
+import io.gantry.control.kernel.log.CommandLog.Committed;
+import io.gantry.control.kernel.log.LogUnavailable;
+import io.gantry.control.kernel.raft.LogCodec;
+import io.gantry.control.kernel.raft.ReplicatedState.Batch;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,22 +1,22 @@
 package io.gantry.simulator.log;
 
 import io.gantry.common.time.Timers;
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.log.CommandLog;
-import io.gantry.control.log.LogClock;
-import io.gantry.control.log.LogUnavailable;
-import io.gantry.control.log.Replica;
-import io.gantry.control.raft.AppliedIndex;
-import io.gantry.control.raft.LogCodec;
-import io.gantry.control.raft.LogTip;
-import io.gantry.control.raft.ReadBarrier;
-import io.gantry.control.raft.Release;
-import io.gantry.control.raft.SnapshotImage;
-import io.gantry.control.raft.StateCopy;
-import io.gantry.control.raft.StateCopy.Applied;
-import io.gantry.control.raft.StateCopy.Batch;
-import io.gantry.control.raft.Voters;
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.LogClock;
+import io.gantry.control.kernel.log.LogUnavailable;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.raft.AppliedIndex;
+import io.gantry.control.kernel.raft.LogCodec;
+import io.gantry.control.kernel.raft.LogTip;
+import io.gantry.control.kernel.raft.ReadBarrier;
+import io.gantry.control.kernel.raft.Release;
+import io.gantry.control.kernel.raft.ReplicatedState;
+import io.gantry.control.kernel.raft.ReplicatedState.Applied;
+import io.gantry.control.kernel.raft.ReplicatedState.Batch;
+import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.raft.Voters;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.State;
 import io.gantry.simulator.log.Lane.Answer;
 import io.gantry.simulator.log.Lane.Submitted;
 import io.gantry.simulator.time.Program;
@@ -52,7 +52,7 @@ public final class LogNode implements CommandLog, Replica {
     private final Limits limits;
     private final Onlooker onlooker;
     private final Timers loop;
-    private final StateCopy copy;
+    private final ReplicatedState copy;
     private final LogClock clock;
     private final AppliedIndex applied;
     private final ReadBarrier barrier;
@@ -104,7 +104,7 @@ public final class LogNode implements CommandLog, Replica {
         this.program = program;
         this.limits = limits;
         this.loop = program.loop();
-        this.copy = new StateCopy(Release.OWN, group.transition());
+        this.copy = new ReplicatedState(Release.OWN, group.transition());
         this.clock = new LogClock(program.host().clock());
         this.applied = new AppliedIndex(loop);
         this.onlooker = onlooker;
@@ -280,7 +280,7 @@ public final class LogNode implements CommandLog, Replica {
     }
 
     @Override
-    public ClusterState state() {
+    public State state() {
         return copy.state();
     }
 

@@ -1,10 +1,10 @@
 package io.gantry.simulator.log;
 
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.transition.Outcome;
-import io.gantry.control.core.transition.Transition;
-import io.gantry.control.core.transition.Transitions;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Outcome;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Transition;
+import io.gantry.control.kernel.state.Transitions;
 import io.gantry.simulator.rule.Broken;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -25,10 +25,9 @@ final class SharedOutcomes {
 
     private final SequencedMap<Long, Step> steps = new LinkedHashMap<>();
 
-    private record Step(
-            ClusterState before, Command command, long proposedAtMillis, Outcome outcome) {
+    private record Step(State before, Command command, long proposedAtMillis, Outcome outcome) {
 
-        static Step of(ClusterState before, Command command, long at) {
+        static Step of(State before, Command command, long at) {
             return new Step(before, command, at, Transitions.apply(before, command, at));
         }
 
@@ -58,7 +57,7 @@ final class SharedOutcomes {
 
         @Override
         @SuppressWarnings("ReferenceEquality") // What is equal but not the same takes long to see.
-        public Outcome apply(ClusterState before, Command command, long proposedAtMillis) {
+        public Outcome apply(State before, Command command, long proposedAtMillis) {
             Step known = steps.get(before.sequence());
             if (known == null || !known.isOf(command, proposedAtMillis)) {
                 known = Step.of(before, command, proposedAtMillis);
@@ -72,7 +71,7 @@ final class SharedOutcomes {
         }
 
         /** A node that began with a snapshot has a state of its own, which should be as good. */
-        private boolean isEqual(ClusterState one, ClusterState other) {
+        private boolean isEqual(State one, State other) {
             if (other.sequence() < nextComparison) {
                 return false;
             }

@@ -1,9 +1,9 @@
 package io.gantry.simulator.log;
 
 import io.gantry.common.table.SortedTable;
-import io.gantry.control.core.state.ClusterState;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.RecordComponent;
+import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Table;
 import java.util.ArrayList;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ public final class States {
     private States() {}
 
     /** Where two states differ, such as {@code tasks/0001…}; null if they do not. */
-    public static @Nullable String difference(ClusterState one, ClusterState other) {
+    public static @Nullable String difference(State one, State other) {
         return difference("", one, other);
     }
 
@@ -32,34 +32,18 @@ public final class States {
                     (SortedTable<String, Object>) table,
                     (SortedTable<String, Object>) second);
         }
-        if (one instanceof Record record && holdsTables(record) && other != null) {
-            for (RecordComponent part : record.getClass().getRecordComponents()) {
-                String found =
-                        difference(name + '/' + part.getName(), get(part, one), get(part, other));
-                if (found != null) {
-                    return found;
-                }
+        if (one instanceof State state && other instanceof State second) {
+            String found = difference(name + "/header", state.header(), second.header());
+            for (Table<?, ?> table : Schema.installed().tables()) {
+                found =
+                        found != null
+                                ? found
+                                : difference(
+                                        name + '/' + table, state.get(table), second.get(table));
             }
-            return null;
+            return found != null ? found : difference(name, state.regions(), second.regions());
         }
         return Objects.equals(one, other) ? null : "%s: %s, not %s".formatted(name, one, other);
-    }
-
-    private static boolean holdsTables(Record record) {
-        for (RecordComponent part : record.getClass().getRecordComponents()) {
-            if (part.getType() == SortedTable.class) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static @Nullable Object get(RecordComponent part, Object of) {
-        try {
-            return part.getAccessor().invoke(of);
-        } catch (IllegalAccessException | InvocationTargetException impossible) {
-            throw new LinkageError("records have accessors", impossible);
-        }
     }
 
     private static <K extends Comparable<K>> @Nullable String ofTables(

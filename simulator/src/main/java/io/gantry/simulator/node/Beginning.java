@@ -1,8 +1,8 @@
 package io.gantry.simulator.node;
 
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Realm;
-import io.gantry.control.lead.HookTargets;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record Beginning(
         ClusterState state, Function<@Nullable String, Image> images, HookTargets hooks) {
 
-    Realm realm() {
-        Realm known = state.realm();
+    InstallationIdentity realm() {
+        InstallationIdentity known = state.realm();
         return known == null ? ControlNode.REALM : known;
     }
 }

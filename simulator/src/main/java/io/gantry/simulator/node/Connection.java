@@ -7,12 +7,12 @@ import io.gantry.common.acs.TcsCodec;
 import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.wire.Identity;
-import io.gantry.control.NodeLogic;
-import io.gantry.control.core.state.Worker.AgentVersion;
-import io.gantry.control.session.CommandChannels.Channel;
-import io.gantry.control.session.CommandChannels.Connected;
-import io.gantry.control.session.Outbound;
-import io.gantry.control.session.Telemetry.Reporter;
+import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.ecs.agent.CommandChannels.Channel;
+import io.gantry.control.services.ecs.agent.CommandChannels.Connected;
+import io.gantry.control.services.ecs.agent.Outbound;
+import io.gantry.control.services.ecs.agent.Telemetry.Reporter;
+import io.gantry.control.services.ecs.core.state.Worker.AgentVersion;
 import io.gantry.simulator.net.Stream;
 import io.gantry.simulator.time.Program;
 import io.gantry.worker.session.Transport.Socket;
@@ -73,7 +73,7 @@ final class Connection implements Socket {
         program.act(() -> accept(node.logic(), program));
     }
 
-    private void accept(NodeLogic logic, Program program) {
+    private void accept(EcsModule logic, Program program) {
         Map<String, String> query = query();
         if (uri.getPath().startsWith("/tcs")) {
             String instance = query.getOrDefault("containerInstance", "");
@@ -96,7 +96,7 @@ final class Connection implements Socket {
                                         program.act(() -> open(logic, connected, failure)));
     }
 
-    private void open(NodeLogic logic, @Nullable Connected connected, @Nullable Throwable failure) {
+    private void open(EcsModule logic, @Nullable Connected connected, @Nullable Throwable failure) {
         if (connected == null) {
             Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
             tellClient("refused: " + why);
@@ -127,7 +127,7 @@ final class Connection implements Socket {
         return query;
     }
 
-    private void telemetry(NodeLogic logic, Reporter from, String frame) {
+    private void telemetry(EcsModule logic, Reporter from, String frame) {
         try {
             TcsMessage message = TcsCodec.decode(frame);
             TcsMessage answer = message == null ? null : logic.telemetry().answer(from, message);

@@ -1,27 +1,26 @@
 package io.gantry.simulator.node;
 
+import io.gantry.common.model.IdSource;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
+import io.gantry.control.Modules;
 import io.gantry.control.NodeLogic;
 import io.gantry.control.NodeLogic.Choices;
-import io.gantry.control.NodeLogic.Loops;
-import io.gantry.control.NodeLogic.Surroundings;
-import io.gantry.control.api.EcsApi;
-import io.gantry.control.api.Endpoints;
-import io.gantry.control.api.StsApi;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.core.state.Realm;
-import io.gantry.control.live.LiveStore;
-import io.gantry.control.raft.Release;
-import io.gantry.control.raft.SnapshotImage;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.kernel.live.LiveStore;
+import io.gantry.control.kernel.raft.Release;
+import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.ecs.api.common.Endpoints;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.log.Group;
 import io.gantry.simulator.log.LogDisk;
 import io.gantry.simulator.log.LogNode;
 import io.gantry.simulator.time.Host;
 import io.gantry.simulator.time.Program;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -33,8 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ControlNode {
     /** Of installations that are new. */
-    public static final Realm REALM =
-            new Realm("us-east-1", "123456789012", new Realm.AccessKey("AKIASIMULATED", "secret"));
+    public static final InstallationIdentity REALM =
+            new InstallationIdentity(
+                    "us-east-1",
+                    "123456789012",
+                    new InstallationIdentity.AccessKey("AKIASIMULATED", "secret"));
 
     private final Host host;
     private final LogDisk disk;
@@ -59,7 +61,7 @@ public final class ControlNode {
         this.disk = new LogDisk(world.agenda(), random.split());
         ClusterState first = world.beginning().state();
         if (first.realm() != null) {
-            disk.begin(SnapshotImage.beginningWith(first));
+            disk.begin(SnapshotImage.beginningWith(first.state()));
         }
     }
 
@@ -84,8 +86,8 @@ public final class ControlNode {
         return life == null ? null : life.program();
     }
 
-    NodeLogic logic() {
-        return running().logic();
+    EcsModule logic() {
+        return running().logic().ecs();
     }
 
     private Life running() {
@@ -110,30 +112,33 @@ public final class ControlNode {
         var log = new LogNode(id(), group, program, disk, limits, random.split(), world.observer());
         LiveStore live = world.board().join(id());
         program.onEnd(live::close);
+        SplittableRandom own = random.split();
+        var loops = new NodeContext.Loops(program.loop(), program.loop(), program.loop());
+        var ids = new IdSource(host.clock(), own);
         NodeLogic logic =
                 NodeLogic.start(
-                        new Surroundings(
+                        new NodeContext(
                                 id(),
                                 log,
                                 log,
-                                () -> CompletableFuture.completedFuture(Release.OWN.level()),
                                 live,
                                 host.clock(),
-                                log.clock(),
-                                random.split(),
-                                new Loops(program.loop(), program.loop(), program.loop()),
+                                ids,
+                                own,
+                                loops,
                                 world.strands()),
+                        log.clock(),
+                        () -> CompletableFuture.completedFuture(Release.OWN.level()),
                         new Choices(
                                 world.beginning()::realm,
                                 world.beginning().state().policy(),
-                                new Addresses(id()),
-                                world.hooks(),
-                                world.beginning().hooks()));
+                                new EcsModule.Settings(
+                                        new Addresses(id()),
+                                        world.hooks(),
+                                        world.beginning().hooks())));
         var dispatcher =
                 new Dispatcher(
-                        Authentication.none(),
-                        List.of(new EcsApi(logic.api()).api(), new StsApi(log).api()),
-                        (_, _, _) -> {});
+                        Authentication.none(), Modules.apis(logic.modules()), (_, _, _) -> {});
         life = new Life(program, log, logic, dispatcher, live);
         log.start();
     }

@@ -1,6 +1,6 @@
 package io.gantry.simulator.node;
 
-import io.gantry.control.lead.Webhooks;
+import io.gantry.control.services.ecs.controller.Webhooks;
 import io.gantry.simulator.time.Agenda;
 import java.net.URI;
 import java.util.SplittableRandom;

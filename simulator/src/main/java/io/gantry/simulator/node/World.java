@@ -1,8 +1,8 @@
 package io.gantry.simulator.node;
 
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.lead.HookTargets;
-import io.gantry.control.lead.Webhooks;
+import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.ecs.controller.Webhooks;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.log.Group;
 import io.gantry.simulator.log.LogNode;
 import io.gantry.simulator.net.Network;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.Resources;
-import io.gantry.control.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.forecast.Question.Programs;
 import io.gantry.simulator.forecast.Report.ServiceReport;
 import java.io.IOException;

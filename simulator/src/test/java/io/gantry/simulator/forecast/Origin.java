@@ -3,11 +3,11 @@ package io.gantry.simulator.forecast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.Resources;
-import io.gantry.control.core.command.Command;
-import io.gantry.control.core.state.ClusterState;
-import io.gantry.control.raft.Backup;
-import io.gantry.control.raft.SnapshotImage;
-import io.gantry.control.raft.StateCopy.Applied;
+import io.gantry.control.kernel.raft.Backup;
+import io.gantry.control.kernel.raft.ReplicatedState.Applied;
+import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.load.Client;
 import io.gantry.simulator.load.Client.Result;
 import io.gantry.simulator.log.LogNode;
@@ -81,10 +81,10 @@ final class Origin {
     /** The state, by way of a file as operators save it. */
     ClusterState saved(Path directory) throws IOException {
         Path file = directory.resolve("snapshot");
-        ClusterState state = world.group().running().getFirst().state();
+        ClusterState state = ClusterState.of(world.group().running().getFirst().state());
         try (OutputStream out = Files.newOutputStream(file)) {
-            SnapshotImage.beginningWith(state).writeTo(out, state.nowMillis());
+            SnapshotImage.beginningWith(state.state()).writeTo(out, state.nowMillis());
         }
-        return Backup.read(file);
+        return ClusterState.of(Backup.read(file));
     }
 }

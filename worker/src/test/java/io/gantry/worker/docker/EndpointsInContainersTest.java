@@ -10,6 +10,7 @@ import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.common.acs.AcsVolume;
+import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Clock;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
@@ -29,7 +30,6 @@ import io.gantry.worker.session.KeySigner;
 import io.gantry.worker.session.VertxTransport;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -173,11 +173,7 @@ final class EndpointsInContainersTest {
     }
 
     private static int freePort() {
-        try (var socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        } catch (IOException none) {
-            throw new IllegalStateException(none);
-        }
+        return TestPorts.reserve();
     }
 
     private <E extends AgentEvent> E next(Class<E> type) throws InterruptedException {

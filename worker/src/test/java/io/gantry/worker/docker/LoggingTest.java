@@ -5,6 +5,7 @@ import static io.gantry.worker.docker.Engine.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsContainer;
+import io.gantry.common.net.TestPorts;
 import io.gantry.worker.core.RuntimeFacts;
 import java.io.ByteArrayInputStream;
 import java.net.DatagramPacket;
@@ -164,9 +165,7 @@ final class LoggingTest {
     void aServerThatIsNotThereFailsTheContainer() throws Exception {
         engine.assumeLogDriver("syslog");
         int closed;
-        try (ServerSocket socket = new ServerSocket(0)) {
-            closed = socket.getLocalPort();
-        }
+        closed = TestPorts.reserve();
 
         assertThat(engine.failure(talking("syslog", "syslog-address", "tcp://127.0.0.1:" + closed)))
                 .startsWith("CannotStartContainerError: Error response from daemon: ")

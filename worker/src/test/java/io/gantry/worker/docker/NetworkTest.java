@@ -14,6 +14,7 @@ import io.gantry.common.acs.AcsContainer.PortMapping;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.check.Check;
+import io.gantry.common.net.TestPorts;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.PortBinding;
@@ -68,11 +69,7 @@ final class NetworkTest {
     }
 
     private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
+        return TestPorts.reserve();
     }
 
     private static List<PortBinding> ipv4(RuntimeFacts facts) {

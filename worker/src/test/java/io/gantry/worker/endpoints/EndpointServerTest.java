@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Clock;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.session.AccessKey;
@@ -14,7 +15,6 @@ import io.gantry.worker.session.Transport.HttpAnswer;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -54,11 +54,7 @@ class EndpointServerTest {
     private final EndpointServer server = server(introspectionPort);
 
     private static int freePort() {
-        try (var socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        } catch (IOException none) {
-            throw new IllegalStateException(none);
-        }
+        return TestPorts.reserve();
     }
 
     private EndpointServer server(int introspection) {
@@ -394,7 +390,7 @@ class EndpointServerTest {
         says(
                 ask(introspectionPort, "GET", "/v1/metadata", ""),
                 200,
-                "{\"Cluster\":\"demo\",\"ContainerInstanceArn\":\"%s\",\"Version\":\"Gantry worker - v0.1.0\"}"
+                "{\"Cluster\":\"demo\",\"ContainerInstanceArn\":\"%s\",\"Version\":\"Gantry worker - v0.2.0\"}"
                         .formatted(INSTANCE));
         JsonNode recorded = json(captured("v1/tasks")).path("Tasks").path(0);
         JsonNode all = json(ask(introspectionPort, "GET", "/v1/tasks", "").body());

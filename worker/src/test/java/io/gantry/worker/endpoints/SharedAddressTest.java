@@ -2,11 +2,10 @@ package io.gantry.worker.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.VirtualTime;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,11 +41,7 @@ class SharedAddressTest {
     }
 
     private static int freePort() {
-        try (var socket = new ServerSocket(0, 1, InetAddress.ofLiteral(ADDRESS))) {
-            return socket.getLocalPort();
-        } catch (IOException none) {
-            throw new IllegalStateException(none);
-        }
+        return TestPorts.reserve();
     }
 
     private SharedAddress address(String identity, Machine machine) {

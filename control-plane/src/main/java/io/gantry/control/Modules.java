@@ -1,0 +1,45 @@
+package io.gantry.control;
+
+import io.gantry.common.wire.Api;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.core.FaultState;
+import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.services.codedeploy.CodeDeployModule;
+import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.ecs.core.transition.EcsState;
+import io.gantry.control.services.logs.LogsModule;
+import io.gantry.control.services.logs.core.LogsState;
+import io.gantry.control.services.sts.StsModule;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/** Lists the services. A new service adds its state and its module here, and nowhere else. */
+public final class Modules implements Schema.Source {
+    @Override
+    public void declare(Schema.Builder schema) {
+        ResourceCommands.declare(schema);
+        FaultState.declare(schema);
+        EcsState.declare(schema);
+        LogsState.declare(schema);
+    }
+
+    /** Creates the services of a node. */
+    public static List<ServiceModule> of(NodeContext node, EcsModule ecs) {
+        return List.of(
+                ecs,
+                new CodeDeployModule(ecs.context()),
+                new StsModule(node),
+                new LogsModule(node));
+    }
+
+    /** The operations of all modules, one API for each signing name. */
+    public static List<Api> apis(List<ServiceModule> modules) {
+        var merged = new LinkedHashMap<String, Api>();
+        for (ServiceModule module : modules) {
+            module.apis().forEach(api -> merged.merge(api.signingName(), api, Api::include));
+        }
+        return List.copyOf(merged.values());
+    }
+}

@@ -1,0 +1,41 @@
+package io.gantry.control.aws;
+
+import io.gantry.common.wire.Caller;
+import io.gantry.control.kernel.state.Token;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
+
+/** Derives the token that identifies a call across the retries of an SDK. */
+public final class CallTokens {
+    private static final String INVOCATION = "amz-sdk-invocation-id";
+    private static final int MAX_ID_LENGTH = 128;
+
+    private CallTokens() {}
+
+    /** The token of a call; null if the request has no usable invocation id. */
+    public static @Nullable Token of(String operation, Caller caller, SdkPojo request) {
+        return of(operation, caller, id -> id + '/' + JsonForm.fingerprint(request));
+    }
+
+    /**
+     * The same without a fingerprint of the parameters. Tokens are stored, and a stored hash of a
+     * secret value could be used to guess it.
+     */
+    static @Nullable Token ofSensitive(String operation, Caller caller) {
+        return of(operation, caller, UnaryOperator.identity());
+    }
+
+    private static @Nullable Token of(
+            String operation, Caller caller, UnaryOperator<String> value) {
+        String id = caller.header(INVOCATION);
+        if (id == null
+                || id.isEmpty()
+                || id.length() > MAX_ID_LENGTH
+                || id.chars().anyMatch(c -> c < 33 || c > 126)) {
+            return null;
+        }
+        return new Token(
+                "call/" + operation + '/' + caller.identity().accessKey(), value.apply(id));
+    }
+}

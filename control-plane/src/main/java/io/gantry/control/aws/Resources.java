@@ -1,0 +1,89 @@
+package io.gantry.control.aws;
+
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.Reply;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the plain resources of one type for a request. Each write is the request's one
+ * command; use {@link RequestContext#part} for further ones.
+ */
+public final class Resources<M> {
+    private static final int MAX_ATTEMPTS = 50;
+
+    private final RequestContext context;
+    private final ResourceType<M> type;
+
+    Resources(RequestContext context, ResourceType<M> type) {
+        this.context = context;
+        this.type = type;
+    }
+
+    public @Nullable Resource<M> find(String id) {
+        return type.find(context.state(), id);
+    }
+
+    /** Throws the type's error if there is no such resource. */
+    public Resource<M> get(String id) {
+        Resource<M> found = find(id);
+        if (found == null) {
+            throw AwsErrors.of(type.notFound(id));
+        }
+        return found;
+    }
+
+    /** The resources whose ids start with a prefix, in the order of their ids. */
+    public Stream<Resource<M>> list(String prefix) {
+        return type.list(context.state(), prefix);
+    }
+
+    /** Stores a new resource. A retried request gets the resource of its first attempt. */
+    public Resource<M> create(Resource<M> resource) {
+        return stored(context.log().commit(new ResourceCommands.PutResource(resource)));
+    }
+
+    /** Changes a resource; {@code change} runs again if another request changed it first. */
+    public Resource<M> update(String id, UnaryOperator<Resource<M>> change) {
+        return put(() -> change.apply(get(id)));
+    }
+
+    /**
+     * Creates or changes a resource.
+     *
+     * @param next reads the current resource and derives the new one; runs again after a conflict
+     */
+    public Resource<M> put(Supplier<Resource<M>> next) {
+        Reply earlier = context.earlierReply();
+        if (earlier != null) {
+            return stored(earlier);
+        }
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            Resource<M> resource = next.get();
+            Reply reply = context.log().commit(new ResourceCommands.PutResource(resource));
+            if (!(reply instanceof Reply.Rejected rejected && lostRace(resource, rejected))) {
+                return stored(reply);
+            }
+        }
+        throw AwsErrors.unavailable("The resource is changing too often. Please try again.");
+    }
+
+    private boolean lostRace(Resource<M> proposed, Reply.Rejected rejected) {
+        return rejected.code().equals(ResourceType.VERSION_CONFLICT)
+                || (proposed.version() == 0 && find(proposed.id()) != null);
+    }
+
+    /** Deletes a resource that is not referenced, and returns its last state. */
+    public Resource<M> delete(String id) {
+        return stored(context.log().commit(type.deletion(id)));
+    }
+
+    @SuppressWarnings("unchecked") // The command was about a resource of this type.
+    private Resource<M> stored(Reply reply) {
+        return (Resource<M>) ((ResourceCommands.Stored) RequestContext.accepted(reply)).resource();
+    }
+}

@@ -1,0 +1,98 @@
+package io.gantry.control.aws.audit;
+
+import io.gantry.common.config.Amount;
+import io.gantry.common.time.Clock;
+import io.gantry.control.operator.OperatorDownload;
+import io.gantry.control.operator.OperatorRefused;
+import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Sends the records of this node, oldest first, one a line. */
+final class AuditDownload implements OperatorDownload {
+    private static final int PIECE_BYTES = 64 << 10;
+    private static final String USUAL = "1h";
+
+    private final AuditFiles files;
+    private final Clock clock;
+
+    AuditDownload(AuditFiles files, Clock clock) {
+        this.files = files;
+        this.clock = clock;
+    }
+
+    @Override
+    public String contentType() {
+        return "application/x-ndjson";
+    }
+
+    @Override
+    public Content open(JsonNode request) {
+        Instant since = since(request.path("since").asString(USUAL));
+        String name = request.path("event-name").asString("");
+        // Records tell the second.
+        return out -> send(since.truncatedTo(ChronoUnit.SECONDS), name, out);
+    }
+
+    private Instant since(String text) {
+        Duration ago = Amount.duration(text);
+        try {
+            return ago == null ? Instant.parse(text) : clock.now().minus(ago);
+        } catch (DateTimeException neither) {
+            throw OperatorRefused.invalid(
+                    "since must be a time such as 2026-01-31T12:00:00Z, or as long ago as 10m or"
+                            + " 2h.");
+        }
+    }
+
+    private void send(Instant since, String name, OutputStream out) throws IOException {
+        var pieces = new BufferedOutputStream(out, PIECE_BYTES);
+        for (Path file : files.from(LocalDate.ofInstant(since, ZoneOffset.UTC))) {
+            try (BufferedReader lines = lines(file)) {
+                for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                    if (isWanted(line, since, name)) {
+                        pieces.write(line.getBytes(StandardCharsets.UTF_8));
+                        pieces.write('\n');
+                    }
+                }
+            } catch (NoSuchFileException removed) {
+                // It has become too old just now.
+            }
+        }
+        pieces.flush();
+    }
+
+    /** Bytes that are no text, as after a crash, spoil their own line only. */
+    private static BufferedReader lines(Path file) throws IOException {
+        return new BufferedReader(
+                new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8));
+    }
+
+    /** A line that is half written, now or for ever, is none. */
+    private static boolean isWanted(String line, Instant since, String name) {
+        try {
+            JsonNode call = JsonMapper.shared().readTree(line);
+            String time = call.path("eventTime").asString("");
+            return !time.isEmpty()
+                    && !Instant.parse(time).isBefore(since)
+                    && (name.isEmpty() || name.equalsIgnoreCase(call.path("eventName").asString()));
+        } catch (JacksonException | DateTimeException torn) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.gantry.control.aws.audit;
+
+import io.gantry.common.time.Clock;
+import io.gantry.common.wire.Dispatcher;
+import io.gantry.common.wire.HttpReply;
+import io.gantry.common.wire.HttpRequest;
+import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.Json;
+import io.gantry.control.aws.audit.Audited.Problem;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.operator.OperatorDownload;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Chooses which calls are worth a record, and hands them to the one who writes it. */
+public final class AuditLog implements AutoCloseable {
+    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final List<String> READING = List.of("Describe", "List", "Get", "Discover");
+
+    /** What agents report all the time is in the events of tasks. */
+    private static final Set<String> REPORTS =
+            Set.of(
+                    "SubmitTaskStateChange",
+                    "SubmitContainerStateChange",
+                    "SubmitAttachmentStateChanges");
+
+    /** Operators' calls that change nothing. */
+    private static final Set<String> LOOKING =
+            Set.of(
+                    "members",
+                    "why",
+                    "plan",
+                    "faults",
+                    "list-keys",
+                    "events",
+                    "event-copies",
+                    "audit");
+
+    private final Clock clock;
+    private final AuditFiles files;
+    private final AuditWriter writer;
+
+    /**
+     * Begins to write.
+     *
+     * @param directory of its own
+     * @param retention how long files are kept after their day
+     */
+    public AuditLog(
+            Path directory,
+            Duration retention,
+            Function<Identity, @Nullable InstallationIdentity> realms,
+            Clock clock) {
+        this.clock = clock;
+        this.files = new AuditFiles(directory, retention);
+        this.writer = new AuditWriter(files, realms, clock);
+    }
+
+    /** Sends what was written. */
+    public OperatorDownload download() {
+        return new AuditDownload(files, clock);
+    }
+
+    /**
+     * A call of AWS's APIs. Those whose sender nobody knows leave no record, as with CloudTrail.
+     */
+    public void answered(Dispatcher.Answered call) {
+        String name = call.operation();
+        Identity identity = call.identity();
+        Dispatcher.Problem failure = call.failure();
+        if (identity == null
+                || call.service().isEmpty()
+                || READING.stream().anyMatch(name::startsWith)
+                || (failure == null && REPORTS.contains(name))) {
+            return;
+        }
+        HttpRequest request = call.request();
+        SdkPojo input = call.input();
+        SdkPojo output = call.output();
+        writer.write(
+                new Audited(
+                        clock.nowMillis(),
+                        call.service() + ".amazonaws.com",
+                        "AwsApiCall",
+                        name,
+                        identity,
+                        request.remote(),
+                        request.header("user-agent"),
+                        call.id(),
+                        () -> json(input),
+                        () -> json(output),
+                        failure == null ? null : new Problem(failure.code(), failure.message())));
+    }
+
+    /** A call of an operator. */
+    public void answered(
+            String call, HttpRequest request, @Nullable Identity identity, HttpReply reply) {
+        if (identity == null || call.isEmpty() || LOOKING.contains(call)) {
+            return;
+        }
+        boolean failed = reply.status() != 200;
+        writer.write(
+                new Audited(
+                        clock.nowMillis(),
+                        "gantry",
+                        "GantryOperatorCall",
+                        call,
+                        identity,
+                        request.remote(),
+                        request.header("user-agent"),
+                        null,
+                        () -> json(request.body()),
+                        () -> failed ? null : json(reply.body()),
+                        failed ? problem(reply) : null));
+    }
+
+    private static Problem problem(HttpReply reply) {
+        JsonNode error = json(reply.body());
+        return error == null
+                ? new Problem("HTTP " + reply.status(), null)
+                : new Problem(
+                        error.path("__type").asString(""), error.path("message").asString(""));
+    }
+
+    private static @Nullable JsonNode json(@Nullable SdkPojo value) {
+        if (value == null) {
+            return null;
+        }
+        var bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = FACTORY.createGenerator(Json.ISO_TIMES, bytes)) {
+            Json.write(out, value);
+        }
+        return json(bytes.toByteArray());
+    }
+
+    private static @Nullable JsonNode json(byte[] text) {
+        try {
+            return text.length == 0 ? null : JsonMapper.shared().readTree(text);
+        } catch (JacksonException malformed) {
+            return null;
+        }
+    }
+
+    @Override
+    public void close() {
+        writer.close();
+    }
+}

@@ -1,0 +1,132 @@
+package io.gantry.control.aws.auth;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.model.Arn;
+import io.gantry.common.time.Clock;
+import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.Authentication;
+import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.SigV4;
+import io.gantry.common.wire.WireException;
+import io.gantry.common.wire.WireException.Kind;
+import io.gantry.control.kernel.log.LogUnavailable;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.AccountKey;
+import io.gantry.control.kernel.state.AccountKeys;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.State;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.ServerException;
+
+/** All keys that requests are signed with, and what region and account they select. */
+public final class Callers implements SigV4.Keys {
+    private static final long PATIENCE_MILLIS = 2_000;
+
+    private final Replica replica;
+    private final Clock clock;
+
+    public Callers(Replica replica, Clock clock) {
+        this.replica = replica;
+        this.clock = clock;
+    }
+
+    @Override
+    public SigV4.@Nullable Key find(String id, @Nullable String token) {
+        SigV4.Key known = find(replica.state(), id, token);
+        // A key is good on every node as soon as it has been made on one. Telemetry is checked on
+        // event loops, which may not wait, and only after the same key has opened the socket.
+        if (known != null || token != null || !Thread.currentThread().isVirtual()) {
+            return known;
+        }
+        try {
+            replica.catchUp().orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS).join();
+        } catch (CompletionException noQuorum) {
+            throw unavailable("this node may not know all keys");
+        }
+        return find(replica.state(), id, null);
+    }
+
+    private SigV4.@Nullable Key find(State state, String id, @Nullable String token) {
+        InstallationIdentity realm = state.realm();
+        if (realm == null) {
+            // Before the node has learned of the installation, nobody's key is wrong.
+            throw unavailable("none has been found since this node began");
+        }
+        if (realm.rootKey().id().equals(id)) {
+            return new SigV4.Key(realm.rootKey().secret(), null);
+        }
+        AccountKey made = state.get(AccountKeys.TABLE).get(id);
+        return made != null
+                ? new SigV4.Key(made.key().secret(), null)
+                : RoleKeys.of(realm).find(id, token, clock.now());
+    }
+
+    private static ServerException unavailable(String detail) {
+        return ServerException.builder()
+                .statusCode(503)
+                .message(LogUnavailable.noQuorum(detail).sentence())
+                .build();
+    }
+
+    /**
+     * What somebody's requests are about: the region that they are signed for, in the account of
+     * the key. A task is in its own account, whosever its role is.
+     *
+     * @param state of an installation that has been founded
+     */
+    public static AccountRegion namespace(State state, Identity caller) {
+        AccountRegion home = Check.present(state.realm(), "realm").home();
+        if (caller.equals(Identity.ANONYMOUS)) {
+            return home;
+        }
+        if (!AccountRegion.isRegion(caller.region())) {
+            throw new WireException(
+                    Kind.INVALID_SIGNATURE, "Credential should be scoped to a valid region.");
+        }
+        return new AccountRegion(caller.region(), account(state, home, caller));
+    }
+
+    /**
+     * The same for whoever only takes note of a request, which may be refused: home for a region
+     * that there cannot be, and null before the installation has been founded.
+     */
+    public static @Nullable InstallationIdentity realm(State state, Identity caller) {
+        InstallationIdentity home = state.realm();
+        return home == null || !AccountRegion.isRegion(caller.region())
+                ? home
+                : home.in(namespace(state, caller));
+    }
+
+    private static String account(State state, AccountRegion home, Identity caller) {
+        AssumedRole role = caller.role();
+        Arn task = role == null ? null : Arn.parse(role.taskArn());
+        if (task != null) {
+            return task.account();
+        }
+        AccountKey made = state.get(AccountKeys.TABLE).get(caller.accessKey());
+        if (made != null) {
+            return made.account();
+        }
+        // Only where signatures are not looked at can a key be called that.
+        return AccountRegion.isAccount(caller.accessKey()) ? caller.accessKey() : home.account();
+    }
+
+    /** Lets nobody in but those of the account that the installation was founded with. */
+    public static Authentication ofHome(Authentication authentication, Replica replica) {
+        return request -> {
+            Identity caller = authentication.authenticate(request);
+            State state = replica.state();
+            InstallationIdentity realm = state.realm();
+            if (realm != null && !namespace(state, caller).account().equals(realm.account())) {
+                throw new WireException(
+                        Kind.UNKNOWN_CLIENT,
+                        "Only keys of the account %s, which the installation was founded with, may do this."
+                                .formatted(realm.account()));
+            }
+            return caller;
+        };
+    }
+}

@@ -1,0 +1,30 @@
+package io.gantry.control.kernel.log;
+
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
+import java.util.concurrent.CompletableFuture;
+
+/** Where commands are proposed, on any node. Many commands may share one entry of the log. */
+public interface CommandLog {
+
+    /**
+     * Proposes a command. The future completes once it is committed and applied on the leader, or
+     * exceptionally with {@link LogUnavailable} when no quorum was found within the bound, in which
+     * case the command may or may not take effect later. What follows on it must not block, since
+     * it may hold up the log.
+     */
+    CompletableFuture<Committed> submit(Command command);
+
+    /** The same log for commands about what another region or account has. */
+    default CommandLog within(AccountRegion namespace) {
+        return command -> submit(new Command.Within(namespace, command));
+    }
+
+    /**
+     * A command that is committed.
+     *
+     * @param index of the entry that held it
+     */
+    record Committed(long index, Reply reply) {}
+}

@@ -1,0 +1,93 @@
+package io.gantry.control.kernel.raft;
+
+import io.gantry.control.kernel.log.LogUnavailable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import tools.jackson.core.JacksonException;
+
+/** Asks all members how they stand. Needs neither a leader nor a quorum. */
+final class PeerStatusPoll {
+    private static final long BOUND_MILLIS = 1_000;
+
+    private final Group group;
+    private final PeerLink link;
+    private final Supplier<PeerStatus> own;
+
+    PeerStatusPoll(Group group, PeerLink link, Supplier<PeerStatus> own) {
+        this.group = group;
+        this.link = link;
+        this.own = own;
+    }
+
+    /** Completes within a second with the answers of those that are up, this node included. */
+    CompletableFuture<Map<RaftPeerId, PeerStatus>> answers() {
+        var answers = new ConcurrentHashMap<RaftPeerId, PeerStatus>();
+        noteOwn(answers);
+        var calls = new ArrayList<CompletableFuture<?>>();
+        for (RaftPeer other : group.members().others(group.self())) {
+            calls.add(ask(other.getId(), answers));
+        }
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
+                .thenApply(all -> Map.copyOf(answers));
+    }
+
+    /**
+     * Those who are up. Blocks for a second at most.
+     *
+     * @throws LogUnavailable unless they are a majority: a leader that has lost the others does not
+     *     know for a while that it leads no more
+     */
+    Set<RaftPeerId> majority() {
+        Members members = group.members();
+        Set<RaftPeerId> up = answers().join().keySet();
+        if (!members.isMajority(up)) {
+            throw LogUnavailable.noQuorum(
+                    "%d of %d nodes answered".formatted(up.size(), members.current().size()));
+        }
+        return up;
+    }
+
+    /** A node that was removed finds its log closed; it can still ask the others. */
+    private void noteOwn(Map<RaftPeerId, PeerStatus> answers) {
+        try {
+            if (group.division().getInfo().isAlive()) {
+                answers.put(group.self(), own.get());
+            }
+        } catch (IllegalStateException closing) {
+            answers.remove(group.self());
+        }
+    }
+
+    private CompletableFuture<?> ask(RaftPeerId id, Map<RaftPeerId, PeerStatus> answers) {
+        return link.send(group.ask(id, PeerStatus.QUESTION))
+                .orTimeout(BOUND_MILLIS, TimeUnit.MILLISECONDS)
+                .handle(
+                        (reply, failure) -> {
+                            if (failure != null) {
+                                link.reset(id);
+                            } else if (reply.isSuccess()) {
+                                note(id, reply.getMessage(), answers);
+                            }
+                            return id;
+                        });
+    }
+
+    /** A node of an older release answers something else: it is up, and that is all. */
+    private static void note(RaftPeerId id, Message message, Map<RaftPeerId, PeerStatus> answers) {
+        try {
+            answers.put(id, PeerStatus.of(message));
+        } catch (JacksonException older) {
+            answers.put(
+                    id, new PeerStatus("FOLLOWER", 0, -1, -1, 0, -1, -1, List.of(), false, false));
+        }
+    }
+}

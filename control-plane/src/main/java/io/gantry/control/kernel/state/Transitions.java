@@ -1,0 +1,42 @@
+package io.gantry.control.kernel.state;
+
+/** Applies commands. This is the only code that advances a {@link State}. */
+public final class Transitions {
+    /** From this feature level on, the writes of a rejected command are discarded. */
+    private static final int ROLLBACK_LEVEL = 2;
+
+    /** More commands than any installation applies between a backup and its restore. */
+    private static final long RESTORE_GAP = 1L << 32;
+
+    /** More commands than can be applied in a millisecond. */
+    private static final long MAX_COMMANDS_PER_MILLI = 64;
+
+    private Transitions() {}
+
+    /**
+     * Applies a command. The function is pure, so all nodes compute the same state.
+     *
+     * @param proposedAtMillis the clock of the leader that appended the entry; a clock that is
+     *     behind cannot move the log's time backwards
+     */
+    public static Outcome apply(State before, Command command, long proposedAtMillis) {
+        long nowMillis = Math.max(before.nowMillis(), proposedAtMillis);
+        Tx tx = begin(before, nowMillis);
+        Reply reply = tx.apply(command);
+        boolean discard = reply instanceof Reply.Rejection && before.level() >= ROLLBACK_LEVEL;
+        return (discard ? begin(before, nowMillis) : tx).commit(reply);
+    }
+
+    private static Tx begin(State before, long nowMillis) {
+        if (!before.restored()) {
+            return new Tx(before, before.sequence() + 1, nowMillis);
+        }
+        // Session numbers are command numbers, and agents ignore numbers lower than those they
+        // have seen. The gap grows with time, so a later restore of the same file starts higher.
+        long gap = RESTORE_GAP + MAX_COMMANDS_PER_MILLI * (nowMillis - before.nowMillis());
+        var tx = new Tx(before, before.sequence() + gap, nowMillis);
+        Schema.installed().restoreHandlers().forEach(handler -> handler.accept(tx));
+        before.regions().forEach((region, _) -> tx.applyIn(region, new Command.Tick()));
+        return tx;
+    }
+}

@@ -1,0 +1,24 @@
+package io.gantry.control.kernel.state;
+
+import io.gantry.common.table.SortedTable;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the tables of one account and region, in a {@link State} or a {@link Tx}. */
+public interface View {
+    /** All rows of a table. */
+    <K extends Comparable<? super K>, V> SortedTable<K, V> get(Table<K, V> table);
+
+    /** One row, or null. */
+    default <K extends Comparable<? super K>, V> @Nullable V get(Table<K, V> table, K key) {
+        return get(table).get(key);
+    }
+
+    /** The latest time that the log has carried; it never decreases. */
+    long nowMillis();
+
+    /** The feature level. New rules depend on it, so that old entries replay unchanged. */
+    int level();
+
+    /** The account and region; null until the installation has been founded. */
+    @Nullable InstallationIdentity realm();
+}

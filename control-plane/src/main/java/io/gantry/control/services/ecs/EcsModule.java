@@ -1,0 +1,109 @@
+package io.gantry.control.services.ecs;
+
+import io.gantry.common.time.Clock;
+import io.gantry.common.time.Timers;
+import io.gantry.common.wire.Api;
+import io.gantry.control.aws.LogAccess;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.services.ecs.agent.CommandChannels;
+import io.gantry.control.services.ecs.agent.ObservationBatcher;
+import io.gantry.control.services.ecs.agent.Sessions;
+import io.gantry.control.services.ecs.agent.Telemetry;
+import io.gantry.control.services.ecs.api.EcsApi;
+import io.gantry.control.services.ecs.api.common.ApiContext;
+import io.gantry.control.services.ecs.api.common.Endpoints;
+import io.gantry.control.services.ecs.controller.EcsControllers;
+import io.gantry.control.services.ecs.controller.FailureDetector;
+import io.gantry.control.services.ecs.controller.HookLoop;
+import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.ecs.controller.JobLoop;
+import io.gantry.control.services.ecs.controller.ServiceLoop;
+import io.gantry.control.services.ecs.controller.SessionPatrol;
+import io.gantry.control.services.ecs.controller.Webhooks;
+import java.util.List;
+
+/** Wires Amazon ECS on one node: operations, agent sessions and controllers. */
+public final class EcsModule implements ServiceModule {
+    /**
+     * The operator's settings.
+     *
+     * @param endpoints where agents connect
+     * @param hooks where lifecycle hooks without an address of their own are called
+     */
+    public record Settings(Endpoints endpoints, Webhooks webhooks, HookTargets hooks) {}
+
+    private final Sessions sessions;
+    private final CommandChannels channels;
+    private final Telemetry telemetry;
+    private final ApiContext context;
+    private final EcsControllers controllers;
+
+    /** Starts the agent sessions. */
+    public EcsModule(NodeContext node, Settings settings) {
+        Replica replica = node.replica();
+        CommandLog commands = node.commands();
+        Clock clock = node.clock();
+        NodeContext.Loops loops = node.loops();
+        sessions =
+                new Sessions(replica, commands, node.live(), clock, loops.sessions(), node.node());
+        sessions.start();
+        channels = new CommandChannels(sessions, replica, commands, node.node());
+        var observations = new ObservationBatcher(commands, loops.sessions());
+        telemetry = new Telemetry(observations, replica, node.live(), clock);
+        context =
+                new ApiContext(
+                        commands,
+                        replica,
+                        node.ids(),
+                        node.random(),
+                        settings.endpoints(),
+                        observations,
+                        LogAccess.DEFAULT_TIMEOUT,
+                        node.live(),
+                        clock,
+                        node.waiting());
+        Timers leader = loops.leader();
+        controllers =
+                new EcsControllers(
+                        new ServiceLoop(replica, commands, leader, node.ids(), node.random()),
+                        new SessionPatrol(replica, commands, node.live(), clock, loops.patrol()),
+                        new FailureDetector(replica, commands, clock, leader),
+                        new HookLoop(
+                                replica, commands, leader, settings.webhooks(), settings.hooks()),
+                        new JobLoop(replica, commands, leader, node.random()));
+    }
+
+    @Override
+    public List<Api> apis() {
+        return List.of(new EcsApi(context).api());
+    }
+
+    @Override
+    public List<Controller> controllers() {
+        return List.of(controllers);
+    }
+
+    /** The agents that are connected to this node. */
+    public Sessions sessions() {
+        return sessions;
+    }
+
+    /** Accepts the command channels of agents. */
+    public CommandChannels channels() {
+        return channels;
+    }
+
+    /** Accepts the telemetry of agents. */
+    public Telemetry telemetry() {
+        return telemetry;
+    }
+
+    /** What the operations of ECS work with. */
+    public ApiContext context() {
+        return context;
+    }
+}

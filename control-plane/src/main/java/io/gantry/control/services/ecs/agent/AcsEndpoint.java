@@ -1,0 +1,95 @@
+package io.gantry.control.services.ecs.agent;
+
+import io.gantry.common.acs.AcsCodec;
+import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.wire.Authentication;
+import io.gantry.common.wire.Identity;
+import io.gantry.control.http.HttpServer;
+import io.gantry.control.services.ecs.agent.CommandChannels.Channel;
+import io.gantry.control.services.ecs.agent.CommandChannels.Connected;
+import io.gantry.control.services.ecs.core.state.Worker.AgentVersion;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.ServerWebSocket;
+import java.util.concurrent.ExecutorService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The socket over which agents are told what to do. */
+public final class AcsEndpoint implements HttpServer.Upgrade {
+    private static final Logger log = LoggerFactory.getLogger(AcsEndpoint.class);
+
+    private final AgentSockets sockets;
+    private final CommandChannels channels;
+    private final Vertx vertx;
+
+    public AcsEndpoint(
+            Vertx vertx,
+            Authentication authentication,
+            ExecutorService virtualThreads,
+            CommandChannels channels) {
+        this.sockets = new AgentSockets(vertx, authentication, virtualThreads);
+        this.channels = channels;
+        this.vertx = vertx;
+    }
+
+    @Override
+    public void open(HttpServerRequest request) {
+        sockets.open(request, this::connect, this::opened, channels::abandoned);
+    }
+
+    private Connected connect(HttpServerRequest request, Identity signer) {
+        var agent =
+                new AgentVersion(
+                        AgentSockets.parameter(request, "agentVersion"),
+                        AgentSockets.parameter(request, "agentHash"),
+                        AgentSockets.parameter(request, "dockerVersion"));
+        String instance = AgentSockets.required(request, "containerInstanceArn");
+        return channels.connect(instance, agent, signer).join();
+    }
+
+    private void opened(Connected connected, ServerWebSocket socket) {
+        Context context = vertx.getOrCreateContext();
+        Channel channel = channels.open(connected, new Socket(socket, context));
+        AgentSockets.listen(socket, channel::received);
+        socket.drainHandler(drained -> channel.drained());
+        socket.closeHandler(closed -> channel.closed());
+    }
+
+    /** Vert.x takes frames from any thread, but orders only those of the socket's own. */
+    private record Socket(ServerWebSocket socket, Context context) implements Outbound {
+
+        @Override
+        public void send(AcsMessage message) {
+            String frame = AcsCodec.encode(message);
+            context.runOnContext(
+                    go -> {
+                        if (!socket.isClosed()) {
+                            var _ = socket.writeTextMessage(frame);
+                        }
+                    });
+        }
+
+        @Override
+        public boolean writable() {
+            try {
+                return !socket.writeQueueFull();
+            } catch (IllegalStateException closed) {
+                // An agent may leave at any moment, and its session hears of it a little later.
+                return false;
+            }
+        }
+
+        @Override
+        public void close(String reason) {
+            log.atInfo().addKeyValue("reason", reason).log("agent's session ends");
+            context.runOnContext(
+                    go -> {
+                        if (!socket.isClosed()) {
+                            var _ = socket.close();
+                        }
+                    });
+        }
+    }
+}

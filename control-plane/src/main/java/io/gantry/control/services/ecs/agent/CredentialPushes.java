@@ -1,0 +1,43 @@
+package io.gantry.control.services.ecs.agent;
+
+import io.gantry.common.model.TaskId;
+import io.gantry.control.aws.auth.RoleKeys;
+import io.gantry.control.services.ecs.core.state.Task;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * When the credentials of each task were last sent in a session. A new session sends all of them,
+ * also to an agent that says that it has them: nobody knows how old those are, and some agents
+ * connect anew more often than credentials are refreshed.
+ */
+final class CredentialPushes {
+    /** Long before they expire, so that a control plane that is down for a while does no harm. */
+    static final Duration REFRESH = RoleKeys.LIFETIME.dividedBy(2);
+
+    private final Map<TaskId, Long> sentMillis = new HashMap<>();
+
+    void sent(TaskId task, long nowMillis) {
+        sentMillis.put(task, nowMillis);
+    }
+
+    /** Whether the agent should get a task's credentials now, if the task has any. */
+    boolean isDue(TaskId task, long nowMillis) {
+        Long sent = sentMillis.get(task);
+        // A clock that was set back must not keep credentials from being refreshed.
+        return sent == null || nowMillis < sent || nowMillis - sent >= REFRESH.toMillis();
+    }
+
+    /** Forgets all tasks but these. */
+    void keep(List<Task> alive) {
+        if (!sentMillis.isEmpty()) {
+            Set<TaskId> kept = new HashSet<>();
+            alive.forEach(task -> kept.add(task.id()));
+            sentMillis.keySet().retainAll(kept);
+        }
+    }
+}

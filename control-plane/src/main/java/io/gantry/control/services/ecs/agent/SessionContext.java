@@ -1,0 +1,43 @@
+package io.gantry.control.services.ecs.agent;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.time.Clock;
+import io.gantry.common.time.Timers;
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import java.util.HashMap;
+import java.util.Map;
+
+/** What all sessions of a node share, as far as they are of one region and account. */
+record SessionContext(
+        Replica replica,
+        CommandLog commands,
+        Clock clock,
+        Timers timers,
+        String node,
+        Map<InstallationIdentity, Payloads> payloads) {
+
+    SessionContext(Replica replica, CommandLog commands, Clock clock, Timers timers, String node) {
+        this(replica, commands, clock, timers, node, new HashMap<>());
+    }
+
+    SessionContext in(AccountRegion namespace) {
+        return replica.state().isHome(namespace)
+                ? this
+                : new SessionContext(
+                        replica.in(namespace),
+                        commands.within(namespace),
+                        clock,
+                        timers,
+                        node,
+                        payloads);
+    }
+
+    /** For the tasks of a state. Kept, as most of what is told at once is of one kind. */
+    Payloads payloads(ClusterState state) {
+        return payloads.computeIfAbsent(Check.present(state.realm(), "realm"), Payloads::new);
+    }
+}

@@ -1,0 +1,211 @@
+package io.gantry.control.services.ecs.agent;
+
+import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.model.TaskId;
+import io.gantry.common.model.WorkerId;
+import io.gantry.common.time.Clock;
+import io.gantry.common.time.Timers;
+import io.gantry.control.kernel.live.LiveStore;
+import io.gantry.control.kernel.live.LiveStore.Heartbeat;
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Changes;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
+import io.gantry.control.services.ecs.core.transition.DirtyKeys;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * All agents' sessions of this node. Everything but {@link #applied} runs on its {@link Timers}.
+ */
+public final class Sessions implements Replica.Listener {
+    private static final Duration LIVE_BEAT = Duration.ofSeconds(5);
+
+    private final SessionContext context;
+    private final LiveStore live;
+    private final Map<WorkerId, WorkerSession> sessions = new TreeMap<>();
+    private final Set<WorkerId> touched = ConcurrentHashMap.newKeySet();
+    private final Map<TaskId, WorkerId> touchedTasks = new ConcurrentHashMap<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private volatile int connections;
+
+    public Sessions(
+            Replica replica,
+            CommandLog commands,
+            LiveStore live,
+            Clock clock,
+            Timers timers,
+            String node) {
+        this.context = new SessionContext(replica, commands, clock, timers, node);
+        this.live = live;
+    }
+
+    /** Begins to follow the state; call once. */
+    public void start() {
+        context.replica().addListener(this);
+        context.timers().after(LIVE_BEAT, this::beat);
+    }
+
+    /** Agents connected to this node. */
+    public int connections() {
+        return connections;
+    }
+
+    @Override
+    public void applied(State state, Changes changes) {
+        for (Changes.Hint hint : changes.hints()) {
+            if (hint instanceof DirtyKeys keys) {
+                note(keys);
+            }
+        }
+        changes.elsewhere().values().forEach(there -> applied(state, there));
+    }
+
+    private void note(DirtyKeys change) {
+        if (!change.workers().isEmpty()) {
+            touchedTasks.putAll(change.tasks());
+            touched.addAll(change.workers());
+            schedule();
+        }
+    }
+
+    @Override
+    public void restored(State state) {
+        context.timers()
+                .run(() -> List.copyOf(sessions.values()).forEach(WorkerSession::lookAtAll));
+    }
+
+    private void schedule() {
+        if (scheduled.compareAndSet(false, true)) {
+            context.timers().run(this::lookAtTouched);
+        }
+    }
+
+    private void lookAtTouched() {
+        scheduled.set(false);
+        var looking = new LinkedHashSet<WorkerSession>();
+        for (WorkerId worker : List.copyOf(touched)) {
+            touched.remove(worker);
+            WorkerSession session = sessions.get(worker);
+            if (session != null) {
+                looking.add(session);
+            }
+        }
+        touchedTasks.forEach(
+                (task, worker) -> {
+                    touchedTasks.remove(task);
+                    WorkerSession session = sessions.get(worker);
+                    if (session != null) {
+                        session.touch(task);
+                        looking.add(session);
+                    }
+                });
+        looking.forEach(WorkerSession::look);
+    }
+
+    /**
+     * Adds a session whose connect is in the log; of two of the same worker the older one ends,
+     * whichever comes first.
+     */
+    WorkerSession open(WorkerId worker, long session, Outbound agent) {
+        return open(context, worker, session, agent);
+    }
+
+    /** The same for a worker of any region and account. */
+    WorkerSession open(AccountRegion namespace, WorkerId worker, long session, Outbound agent) {
+        return open(context.in(namespace), worker, session, agent);
+    }
+
+    private WorkerSession open(SessionContext own, WorkerId worker, long session, Outbound agent) {
+        var opened = new WorkerSession(worker, session, own, agent, this::closed);
+        context.timers().run(() -> begin(opened));
+        return opened;
+    }
+
+    private void begin(WorkerSession opened) {
+        WorkerSession other = sessions.get(opened.worker());
+        if (other != null && other.number() > opened.number()) {
+            opened.close("the agent has connected again");
+            return;
+        }
+        sessions.put(opened.worker(), opened);
+        if (other != null) {
+            other.close("the agent has connected again");
+        }
+        connections = sessions.size();
+        beat(List.of(opened));
+        opened.open();
+    }
+
+    /** A session whose connect is in the log, but whose agent has left before it began. */
+    void abandoned(AccountRegion namespace, WorkerId worker, long session) {
+        disconnect(context.in(namespace), worker, session, 0);
+    }
+
+    private void closed(WorkerSession session) {
+        sessions.remove(session.worker(), session);
+        connections = sessions.size();
+        live.remove(session.worker(), session.number());
+        disconnect(session.context(), session.worker(), session.number(), session.silentMillis());
+    }
+
+    private static void disconnect(
+            SessionContext own, WorkerId worker, long session, long silentMillis) {
+        // If the log does not take it, the leader's patrol ends the session: its heartbeats stop.
+        var _ = own.commands().submit(new DisconnectWorker(worker, session, silentMillis));
+    }
+
+    private void beat() {
+        context.timers().after(LIVE_BEAT, this::beat);
+        if (!sessions.isEmpty()) {
+            beat(sessions.values());
+        }
+    }
+
+    private void beat(Collection<WorkerSession> alive) {
+        long now = context.clock().nowMillis();
+        var heartbeats = new HashMap<WorkerId, Heartbeat>();
+        alive.forEach(
+                session ->
+                        heartbeats.put(
+                                session.worker(),
+                                new Heartbeat(session.number(), context.node(), now)));
+        live.heartbeats(heartbeats);
+    }
+
+    /** Sends a message to a worker if its session is here; completes with whether it is. */
+    public CompletableFuture<Boolean> tell(WorkerId worker, AcsMessage message) {
+        var told = new CompletableFuture<Boolean>();
+        context.timers()
+                .run(
+                        () -> {
+                            WorkerSession session = sessions.get(worker);
+                            told.complete(session != null && session.tell(message));
+                        });
+        return told;
+    }
+
+    Timers timers() {
+        return context.timers();
+    }
+
+    /** Ends all sessions, so that the agents go to other nodes. */
+    public void closeAll(String reason) {
+        context.timers()
+                .run(
+                        () ->
+                                List.copyOf(sessions.values())
+                                        .forEach(session -> session.close(reason)));
+    }
+}

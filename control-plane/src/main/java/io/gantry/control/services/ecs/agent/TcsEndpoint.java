@@ -1,0 +1,117 @@
+package io.gantry.control.services.ecs.agent;
+
+import io.gantry.common.acs.MalformedMessageException;
+import io.gantry.common.acs.TcsCodec;
+import io.gantry.common.acs.TcsFrame;
+import io.gantry.common.acs.TcsMessage;
+import io.gantry.common.acs.TcsMessage.HeartbeatMessage;
+import io.gantry.common.wire.Authentication;
+import io.gantry.common.wire.HttpRequest;
+import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.WireException;
+import io.gantry.control.http.HttpServer;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.services.ecs.agent.Telemetry.Reporter;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.ServerWebSocket;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ExecutorService;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The socket over which agents tell what their tasks use and how their health checks go. */
+public final class TcsEndpoint implements HttpServer.Upgrade {
+    private static final Logger log = LoggerFactory.getLogger(TcsEndpoint.class);
+
+    /** Agents that publish nothing end a connection on which they hear nothing for 60 s. */
+    private static final long HEARTBEAT_MILLIS = 30_000;
+
+    private static final String HEARTBEAT = TcsCodec.encode(new HeartbeatMessage(true));
+
+    private final Vertx vertx;
+    private final AgentSockets sockets;
+    private final Authentication authentication;
+    private final Replica replica;
+    private final Telemetry telemetry;
+
+    public TcsEndpoint(
+            Vertx vertx,
+            Authentication authentication,
+            ExecutorService virtualThreads,
+            Replica replica,
+            Telemetry telemetry) {
+        this.vertx = vertx;
+        this.sockets = new AgentSockets(vertx, authentication, virtualThreads);
+        this.authentication = authentication;
+        this.replica = replica;
+        this.telemetry = telemetry;
+    }
+
+    private record Opened(Reporter agent, HttpRequest upgrade) {}
+
+    @Override
+    public void open(HttpServerRequest request) {
+        sockets.open(
+                request,
+                (upgrade, agent) ->
+                        new Opened(reporter(upgrade, agent), HttpServer.received(upgrade)),
+                this::opened,
+                left -> {});
+    }
+
+    private Reporter reporter(HttpServerRequest upgrade, Identity agent) {
+        return new Reporter(
+                AgentSockets.namespace(replica, agent).join(),
+                AgentSockets.worker(AgentSockets.required(upgrade, "containerInstance")));
+    }
+
+    private void opened(Opened opened, ServerWebSocket socket) {
+        beat(socket);
+        long beats = vertx.setPeriodic(HEARTBEAT_MILLIS, timer -> beat(socket));
+        socket.closeHandler(closed -> vertx.cancelTimer(beats));
+        AgentSockets.listen(
+                socket,
+                frame -> {
+                    try {
+                        TcsMessage message = authenticated(opened.upgrade, frame);
+                        TcsMessage answer =
+                                message == null ? null : telemetry.answer(opened.agent(), message);
+                        if (answer != null) {
+                            var _ = socket.writeTextMessage(TcsCodec.encode(answer));
+                        }
+                    } catch (MalformedMessageException | WireException refused) {
+                        log.atWarn()
+                                .addKeyValue("worker", opened.agent().worker())
+                                .addKeyValue("cause", refused.getMessage())
+                                .log("telemetry refused");
+                        var _ = socket.close();
+                    }
+                });
+    }
+
+    private static void beat(ServerWebSocket socket) {
+        if (!socket.isClosed()) {
+            var _ = socket.writeTextMessage(HEARTBEAT);
+        }
+    }
+
+    /**
+     * Each frame is signed as if it were the body of the upgrade's request. One without headers is
+     * taken as well, since the upgrade was signed and nobody else can write to this socket.
+     */
+    private @Nullable TcsMessage authenticated(HttpRequest upgrade, String text) {
+        TcsFrame frame = TcsFrame.split(text);
+        if (!frame.headers().isEmpty()) {
+            authentication.authenticate(
+                    new HttpRequest(
+                            upgrade.method(),
+                            upgrade.path(),
+                            upgrade.query(),
+                            name -> frame.headers().get(name),
+                            frame.json().getBytes(StandardCharsets.UTF_8)));
+        }
+        return TcsCodec.decode(text);
+    }
+}

@@ -1,0 +1,195 @@
+package io.gantry.control.services.ecs.api;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.time.Clock;
+import io.gantry.common.time.Timers;
+import io.gantry.common.wire.Gate;
+import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.WireException;
+import io.gantry.common.wire.WireException.Kind;
+import io.gantry.control.aws.core.Bucket;
+import io.gantry.control.aws.core.Limit;
+import io.gantry.control.kernel.live.LiveStore;
+import io.gantry.control.kernel.live.LiveStore.Taken;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.core.gate.ActionClass;
+import io.gantry.control.services.ecs.core.gate.Throttling;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits how often operations of ECS are called in each account and region. Each node has all
+ * buckets, and takes from them what other nodes tell that they have let through. So the limits are
+ * those of the installation, but for what clients get from several nodes within the moment that
+ * telling takes; for that they wait longer afterwards.
+ */
+public final class Throttle implements Gate {
+    private static final Duration TELL_AFTER = Duration.ofMillis(100);
+
+    /** Beyond these, buckets that are full again are forgotten. */
+    private static final int MANY = 1_000;
+
+    private final Clock clock;
+    private final Timers timers;
+    private final LiveStore live;
+    private final String node;
+    private final Throttling throttling;
+    private final Function<Identity, @Nullable InstallationIdentity> realms;
+    private final Map<Place, Meter> meters = new ConcurrentHashMap<>();
+    private final AtomicBoolean telling = new AtomicBoolean();
+
+    private Throttle(
+            Throttling throttling,
+            Function<Identity, @Nullable InstallationIdentity> realms,
+            Clock clock,
+            Timers timers,
+            LiveStore live,
+            String node) {
+        this.throttling = throttling;
+        this.realms = realms;
+        this.clock = clock;
+        this.timers = timers;
+        this.live = live;
+        this.node = node;
+    }
+
+    /** Where a limit holds. */
+    private record Place(AccountRegion namespace, ActionClass actions) {
+        private static final char SEPARATOR = ' ';
+
+        /** Reads what {@link #toString} writes; null for a class that a later release may know. */
+        private static @Nullable Place parse(String text) {
+            int space = text.indexOf(SEPARATOR);
+            ActionClass actions = ActionClass.ofKey(text.substring(space + 1));
+            return actions == null
+                    ? null
+                    : new Place(AccountRegion.parse(text.substring(0, space)), actions);
+        }
+
+        @Override
+        public String toString() {
+            return namespace.toString() + SEPARATOR + actions.key();
+        }
+    }
+
+    /**
+     * A gate that limits what it is told to.
+     *
+     * @param realms the region and the account whose limits count for somebody; nobody is held up
+     *     where there are none yet
+     * @param timers where the live store may be asked
+     * @param node this one's id
+     */
+    public static Gate of(
+            Throttling throttling,
+            Function<Identity, @Nullable InstallationIdentity> realms,
+            Clock clock,
+            Timers timers,
+            LiveStore live,
+            String node) {
+        if (throttling.limits().isEmpty()) {
+            return Gate.OPEN;
+        }
+        var throttle = new Throttle(throttling, realms, clock, timers, live, node);
+        live.subscribeTaken(throttle::hear);
+        return throttle;
+    }
+
+    /** The bucket of a class, and what others have not been told of yet. */
+    private static final class Meter {
+        private final Limit limit;
+        private final AtomicReference<Bucket> bucket;
+        private final AtomicInteger untold = new AtomicInteger();
+
+        private Meter(Limit limit, long nowNanos) {
+            this.limit = limit;
+            this.bucket = new AtomicReference<>(Bucket.full(limit, nowNanos));
+        }
+
+        private boolean isIdle(long nowNanos) {
+            return untold.get() == 0 && bucket.get().isFull(limit, nowNanos);
+        }
+
+        private boolean take(long nowNanos) {
+            while (true) {
+                Bucket before = bucket.get();
+                Bucket after = before.take(limit, nowNanos);
+                if (after == null) {
+                    return false;
+                }
+                if (bucket.compareAndSet(before, after)) {
+                    untold.incrementAndGet();
+                    return true;
+                }
+            }
+        }
+    }
+
+    @Override
+    public Passage admit(Visit visit) {
+        boolean ecs = visit.api().signingName().equals("ecs");
+        ActionClass actions = ecs ? ActionClass.of(visit.operation()) : null;
+        InstallationIdentity realm = realms.apply(visit.caller().identity());
+        if (actions == null || realm == null || !throttling.limits().containsKey(actions)) {
+            return Passage.FREE;
+        }
+        Meter meter = meter(new Place(realm.home(), actions));
+        if (!meter.take(clock.nanoTime())) {
+            return Passage.refused(new WireException(Kind.THROTTLED, "Rate exceeded"));
+        }
+        if (telling.compareAndSet(false, true)) {
+            timers.after(TELL_AFTER, this::tell);
+        }
+        return Passage.FREE;
+    }
+
+    private Meter meter(Place place) {
+        long now = clock.nanoTime();
+        if (meters.size() > MANY) {
+            meters.values().removeIf(meter -> meter.isIdle(now));
+        }
+        Limit limit = Check.present(throttling.limits().get(place.actions()), place);
+        return meters.computeIfAbsent(place, _ -> new Meter(limit, now));
+    }
+
+    private void tell() {
+        telling.set(false);
+        Map<String, Integer> taken = new HashMap<>();
+        meters.forEach(
+                (each, meter) -> {
+                    int untold = meter.untold.getAndSet(0);
+                    if (untold > 0) {
+                        taken.put(each.toString(), untold);
+                    }
+                });
+        if (!taken.isEmpty()) {
+            live.publish(new Taken(node, taken));
+        }
+    }
+
+    private void hear(Taken taken) {
+        if (taken.node().equals(node)) {
+            return;
+        }
+        taken.tokens()
+                .forEach(
+                        (text, tokens) -> {
+                            Place place = Place.parse(text);
+                            if (place != null && throttling.limits().containsKey(place.actions())) {
+                                Meter meter = meter(place);
+                                meter.bucket.updateAndGet(
+                                        bucket ->
+                                                bucket.takenElsewhere(
+                                                        meter.limit, tokens, clock.nanoTime()));
+                            }
+                        });
+    }
+}

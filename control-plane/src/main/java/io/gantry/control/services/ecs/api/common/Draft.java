@@ -1,0 +1,65 @@
+package io.gantry.control.services.ecs.api.common;
+
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Outcome;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Transitions;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * A copy of the state on which a request that takes several commands is tried first: if one of them
+ * would be refused, none is proposed in earnest. For one thread.
+ */
+public final class Draft implements CommandLog, Replica {
+    private ClusterState state;
+
+    public Draft(ClusterState state) {
+        this.state = state;
+    }
+
+    @Override
+    public CompletableFuture<Committed> submit(Command command) {
+        Outcome outcome = Transitions.apply(state.state(), command, state.nowMillis());
+        state = ClusterState.of(outcome.state());
+        return CompletableFuture.completedFuture(new Committed(appliedIndex(), outcome.reply()));
+    }
+
+    @Override
+    public State state() {
+        return state.state();
+    }
+
+    @Override
+    public long appliedIndex() {
+        return state.sequence();
+    }
+
+    @Override
+    public CompletableFuture<Void> await(long index) {
+        return catchUp();
+    }
+
+    @Override
+    public CompletableFuture<Void> catchUp() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void addListener(Listener listener) {
+        // Nobody is to learn of what does not happen.
+    }
+
+    @Override
+    public Role role() {
+        return new Role(0, "", false);
+    }
+
+    @Override
+    public void addRoleListener(Consumer<Role> listener) {
+        listener.accept(role());
+    }
+}

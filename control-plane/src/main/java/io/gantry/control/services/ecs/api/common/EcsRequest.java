@@ -1,0 +1,96 @@
+package io.gantry.control.services.ecs.api.common;
+
+import io.gantry.common.wire.Caller;
+import io.gantry.control.aws.LogAccess;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Token;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Gives one ECS request its view of the log, with ECS's types and errors. */
+public final class EcsRequest {
+    private final ApiContext context;
+    private final LogAccess log;
+
+    private EcsRequest(ApiContext context, LogAccess log) {
+        this.context = context;
+        this.log = log;
+    }
+
+    /** See {@link LogAccess#reading}. */
+    public static EcsRequest reading(ApiContext context, Caller caller) {
+        return new EcsRequest(context, LogAccess.reading(target(context), caller));
+    }
+
+    /** See {@link LogAccess#writing}. */
+    public static EcsRequest writing(ApiContext context, @Nullable Token call) {
+        return new EcsRequest(context, LogAccess.writing(target(context), call));
+    }
+
+    private static LogAccess.Target target(ApiContext context) {
+        return new LogAccess.Target(
+                context.log(),
+                context.replica(),
+                context.clock(),
+                context.waiting(),
+                context.deadline(),
+                ApiErrors::unavailable);
+    }
+
+    /** See {@link LogAccess#part}. */
+    public EcsRequest part(String name) {
+        return new EcsRequest(context, log.part(name));
+    }
+
+    /** The token that identifies the request across retries, or null. */
+    public @Nullable Token call() {
+        return log.call();
+    }
+
+    /** Receives reports on tasks of the caller's account and region. */
+    public Observations observations() {
+        return context.observations();
+    }
+
+    /** See {@link LogAccess#fresh}. */
+    public ClusterState fresh() {
+        return ClusterState.of(log.fresh());
+    }
+
+    /** See {@link LogAccess#state}. */
+    public ClusterState state() {
+        return ClusterState.of(log.state());
+    }
+
+    /** See {@link LogAccess#commit}. */
+    public Reply commit(Command command) {
+        return log.commit(command);
+    }
+
+    /** As {@link #commit}; throws the error of a rejection. */
+    public Reply accept(Command command) {
+        return checked(commit(command));
+    }
+
+    /** As {@link #accept}, for a command that detects retries by itself. */
+    public Reply acceptPart(Command command) {
+        return checked(log.commitUnconditionally(command));
+    }
+
+    private static Reply checked(Reply reply) {
+        ApiErrors.check(reply);
+        return reply;
+    }
+
+    /** Sleeps; returns false if the node is closing. */
+    public boolean pause(long millis) {
+        return log.pause(millis);
+    }
+
+    /** Waits within the request's timeout. */
+    public <T> T await(CompletableFuture<T> future) {
+        return log.await(future);
+    }
+}

@@ -1,0 +1,51 @@
+package io.gantry.control.services.ecs.api.daemon;
+
+import io.gantry.common.wire.Json;
+import io.gantry.control.aws.JsonForm;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.ecs.model.DaemonIpcMode;
+import software.amazon.awssdk.services.ecs.model.DaemonPidMode;
+import software.amazon.awssdk.services.ecs.model.DaemonTaskDefinition;
+import software.amazon.awssdk.services.ecs.model.IpcMode;
+import software.amazon.awssdk.services.ecs.model.PidMode;
+import software.amazon.awssdk.services.ecs.model.RegisterDaemonTaskDefinitionRequest;
+import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
+import software.amazon.awssdk.services.ecs.model.TaskDefinition;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+
+/**
+ * Daemon task definitions have members of other task definitions only, under the same names, so one
+ * is read from the other.
+ */
+final class DaemonForms {
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    private DaemonForms() {}
+
+    /** The same as the registration of a task definition that is none of a daemon. */
+    static RegisterTaskDefinitionRequest plain(RegisterDaemonTaskDefinitionRequest request) {
+        var others = request.toBuilder().pidMode((String) null).ipcMode((String) null).build();
+        return read(others, RegisterTaskDefinitionRequest.class).toBuilder()
+                .pidMode(request.pidMode() == DaemonPidMode.SHARED ? PidMode.HOST : null)
+                .ipcMode(request.ipcMode() == DaemonIpcMode.SHARED ? IpcMode.HOST : null)
+                .build();
+    }
+
+    /** What of a task definition a daemon's has; whose namespaces it has is said in other words. */
+    static DaemonTaskDefinition described(TaskDefinition definition) {
+        var others = definition.toBuilder().pidMode((String) null).ipcMode((String) null).build();
+        return read(others, DaemonTaskDefinition.class).toBuilder()
+                .pidMode(definition.pidMode() == PidMode.HOST ? DaemonPidMode.SHARED : null)
+                .ipcMode(definition.ipcMode() == IpcMode.HOST ? DaemonIpcMode.SHARED : null)
+                .build();
+    }
+
+    private static <T extends SdkPojo> T read(SdkPojo value, Class<T> type) {
+        try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), JsonForm.of(value))) {
+            in.nextToken();
+            return Json.read(in, type);
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.gantry.control.services.ecs.api.definition;
+
+import io.gantry.control.aws.JsonForm;
+import io.gantry.control.services.ecs.api.common.ApiErrors;
+import io.gantry.control.services.ecs.api.common.Members;
+import io.gantry.control.services.ecs.api.common.Roles;
+import io.gantry.control.services.ecs.api.common.Sizes;
+import io.gantry.control.services.ecs.api.common.ValidationErrors;
+import io.gantry.control.services.ecs.core.state.Overridden;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.ContainerOverride;
+import software.amazon.awssdk.services.ecs.model.KeyValuePair;
+import software.amazon.awssdk.services.ecs.model.TaskDefinition;
+import software.amazon.awssdk.services.ecs.model.TaskOverride;
+
+/** What a request may change of the task definition that it starts tasks from. */
+public final class Overrides {
+    private static final int MOST_BYTES = 8_192;
+    private static final Set<String> TASK_MEMBERS =
+            Set.of("containerOverrides", "cpu", "memory", "taskRoleArn", "executionRoleArn");
+    private static final Set<String> CONTAINER_MEMBERS =
+            Set.of(
+                    "name",
+                    "command",
+                    "environment",
+                    "environmentFiles",
+                    "cpu",
+                    "memory",
+                    "memoryReservation",
+                    "resourceRequirements");
+
+    private Overrides() {}
+
+    /** The overrides with sizes as plain numbers. */
+    public static TaskOverride check(@Nullable TaskOverride overrides, TaskDefinition definition) {
+        if (overrides == null) {
+            return TaskOverride.builder().build();
+        }
+        TaskOverride given = said(overrides);
+        Members.refuseAllBut(TASK_MEMBERS, given, "overrides.", ApiErrors::invalid);
+        Map<String, ContainerDefinition> containers = new HashMap<>();
+        definition.containerDefinitions().forEach(each -> containers.put(each.name(), each));
+        for (ContainerOverride change : given.containerOverrides()) {
+            check(change, change.name() == null ? null : containers.remove(change.name()));
+        }
+        if (JsonForm.of(given).length > MOST_BYTES) {
+            throw ApiErrors.invalid(
+                    "Container Overrides length must be at most " + MOST_BYTES + ".");
+        }
+        Roles.check(given.taskRoleArn(), ApiErrors::invalid);
+        Roles.check(given.executionRoleArn(), ApiErrors::invalid);
+        TaskOverride checked =
+                given.toBuilder()
+                        .cpu(Sizes.cpu(given.cpu(), ApiErrors::invalid))
+                        .memory(Sizes.memory(given.memory(), ApiErrors::invalid))
+                        .build();
+        Footprints.checkSizes(definition, checked, ApiErrors::invalid);
+        return checked;
+    }
+
+    /** Without what says nothing: Terraform sends 0 and empty texts where its user is silent. */
+    private static TaskOverride said(TaskOverride given) {
+        return given.toBuilder()
+                .taskRoleArn(Roles.given(given.taskRoleArn()))
+                .executionRoleArn(Roles.given(given.executionRoleArn()))
+                .containerOverrides(
+                        given.containerOverrides().stream()
+                                .map(
+                                        each ->
+                                                each.toBuilder()
+                                                        .cpu(number(each.cpu()))
+                                                        .memory(number(each.memory()))
+                                                        .memoryReservation(
+                                                                number(each.memoryReservation()))
+                                                        .build())
+                                .toList())
+                .build();
+    }
+
+    private static @Nullable Integer number(@Nullable Integer given) {
+        return given == null || given == 0 ? null : given;
+    }
+
+    /**
+     * Checks one override.
+     *
+     * @param container what it overrides; null if there is none of that name left
+     */
+    private static void check(ContainerOverride change, @Nullable ContainerDefinition container) {
+        if (container == null) {
+            throw ApiErrors.invalid(
+                    "Override for container named "
+                            + change.name()
+                            + " is not a container in the TaskDefinition.");
+        }
+        ValidationErrors complaints = ValidationErrors.ofOverride(change.name());
+        complaints.refuseAllBut(CONTAINER_MEMBERS, change, "");
+        complaints.atLeast("cpu", change.cpu(), 0);
+        complaints.atLeast("memory", change.memory(), ContainerRules.LEAST_MEMORY_MIB);
+        complaints.atLeast(
+                "memoryReservation", change.memoryReservation(), ContainerRules.LEAST_MEMORY_MIB);
+        ContainerDefinition merged = Overridden.container(container, change);
+        if (merged.memory() != null
+                && merged.memoryReservation() != null
+                && merged.memoryReservation() > merged.memory()) {
+            throw complaints.wrong("'memoryReservation' must not be greater than 'memory'.");
+        }
+        EnvironmentFiles.check(change.environmentFiles(), complaints);
+        GpuRules.check(change.resourceRequirements(), complaints);
+        for (KeyValuePair variable : change.environment()) {
+            if (variable.name() == null || variable.name().isEmpty()) {
+                throw complaints.wrong(
+                        "The name of an environment variable must not be null or empty.");
+            }
+        }
+    }
+
+    /** The overrides as descriptions show them: with an entry for every container. */
+    public static TaskOverride shown(@Nullable TaskOverride stored, List<String> containers) {
+        TaskOverride overrides = stored == null ? TaskOverride.builder().build() : stored;
+        Map<String, ContainerOverride> changes = new HashMap<>();
+        overrides.containerOverrides().forEach(each -> changes.put(each.name(), each));
+        List<ContainerOverride> all =
+                containers.stream()
+                        .map(
+                                name ->
+                                        changes.getOrDefault(
+                                                name,
+                                                ContainerOverride.builder().name(name).build()))
+                        .toList();
+        return overrides.toBuilder()
+                .containerOverrides(all)
+                .inferenceAcceleratorOverrides(List.of())
+                .build();
+    }
+}

@@ -1,0 +1,119 @@
+package io.gantry.control.services.ecs.api.service;
+
+import io.gantry.control.services.ecs.api.common.ApiErrors;
+import io.gantry.control.services.ecs.api.common.Members;
+import io.gantry.control.services.ecs.api.common.Refs;
+import io.gantry.control.services.ecs.api.common.Roles;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceRequest;
+import software.amazon.awssdk.services.ecs.model.EcsException;
+import software.amazon.awssdk.services.ecs.model.ExpressGatewayContainer;
+import software.amazon.awssdk.services.ecs.model.ExpressGatewayScalingTarget;
+import software.amazon.awssdk.services.ecs.model.UnsupportedFeatureException;
+import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceRequest;
+
+/**
+ * What may be asked of an Express service. Whatever would need a load balancer, networks of its own
+ * or a scaling that goes by load is refused by name, as long as none of that is there.
+ */
+final class ExpressRules {
+    private static final int USUAL_TASKS = 1;
+
+    private ExpressRules() {}
+
+    static void check(CreateExpressGatewayServiceRequest request) {
+        Roles.check(request.infrastructureRoleArn(), ApiErrors::invalid);
+        String name = request.serviceName();
+        if (name != null && !Refs.NAME.matcher(name).matches()) {
+            throw ApiErrors.invalid(
+                    "Service names can have up to 255 letters, numbers, underscores and hyphens.");
+        }
+        refuse(
+                request.networkConfiguration(),
+                request.healthCheckPath(),
+                request.primaryContainer());
+        boolean described =
+                request.primaryContainer() != null
+                        || request.executionRoleArn() != null
+                        || request.taskRoleArn() != null
+                        || request.cpu() != null
+                        || request.memory() != null
+                        || request.cpuArchitecture() != null;
+        checkSource(request.taskDefinitionArn(), described);
+        boolean complete = request.primaryContainer() != null && request.executionRoleArn() != null;
+        if (request.taskDefinitionArn() == null && !complete) {
+            throw ApiErrors.invalid(
+                    "Specify primaryContainer and executionRoleArn, or taskDefinitionArn.");
+        }
+    }
+
+    static void check(UpdateExpressGatewayServiceRequest request) {
+        refuse(
+                request.networkConfiguration(),
+                request.healthCheckPath(),
+                request.primaryContainer());
+        checkSource(request.taskDefinitionArn(), describes(request));
+    }
+
+    /** Whether the request says what tasks are to be. */
+    static boolean describes(UpdateExpressGatewayServiceRequest request) {
+        return request.primaryContainer() != null
+                || request.executionRoleArn() != null
+                || request.taskRoleArn() != null
+                || request.cpu() != null
+                || request.memory() != null
+                || request.cpuArchitecture() != null;
+    }
+
+    private static void checkSource(@Nullable String definition, boolean described) {
+        if (definition != null && described) {
+            throw ApiErrors.invalid(
+                    "Specify either taskDefinitionArn or what the tasks are to be, but not both.");
+        }
+    }
+
+    private static void refuse(
+            @Nullable Object network,
+            @Nullable String healthCheckPath,
+            @Nullable ExpressGatewayContainer container) {
+        if (!Members.isNothing(network)) {
+            throw unsupported(
+                    "networkConfiguration", "tasks have no network interfaces of their own yet");
+        }
+        if (!Members.isNothing(healthCheckPath)) {
+            throw unsupported(
+                    "healthCheckPath", "there is no load balancer yet that would call it");
+        }
+        if (container != null && !Members.isNothing(container.awsLogsConfiguration())) {
+            throw unsupported(
+                    "primaryContainer.awsLogsConfiguration", "logs stay with the container");
+        }
+    }
+
+    /** How many tasks there are to be; null if the request does not say. */
+    static @Nullable Integer tasks(@Nullable ExpressGatewayScalingTarget target) {
+        if (target == null) {
+            return null;
+        }
+        String reason = "services do not scale by themselves yet";
+        if (target.autoScalingMetric() != null) {
+            throw unsupported("scalingTarget.autoScalingMetric", reason);
+        }
+        if (target.autoScalingTargetValue() != null) {
+            throw unsupported("scalingTarget.autoScalingTargetValue", reason);
+        }
+        Integer least = target.minTaskCount();
+        Integer most = target.maxTaskCount();
+        if (most != null && !most.equals(least == null ? USUAL_TASKS : least)) {
+            throw unsupported("scalingTarget.maxTaskCount", reason);
+        }
+        return least == null ? most : least;
+    }
+
+    private static EcsException unsupported(String member, String reason) {
+        return (EcsException)
+                UnsupportedFeatureException.builder()
+                        .message("'%s' is not supported: %s.".formatted(member, reason))
+                        .build();
+    }
+}

@@ -1,0 +1,216 @@
+package io.gantry.control.services.ecs.api.service;
+
+import io.gantry.control.kernel.state.Token;
+import io.gantry.control.services.ecs.api.common.ApiContext;
+import io.gantry.control.services.ecs.api.common.ApiErrors;
+import io.gantry.control.services.ecs.api.common.Draft;
+import io.gantry.control.services.ecs.api.common.EcsArns;
+import io.gantry.control.services.ecs.api.common.EcsRequest;
+import io.gantry.control.services.ecs.api.common.Refs;
+import io.gantry.control.services.ecs.api.definition.TaskDefinitions;
+import io.gantry.control.services.ecs.core.command.ServiceCommand;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceRequest;
+import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceResponse;
+import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
+import software.amazon.awssdk.services.ecs.model.DeleteExpressGatewayServiceRequest;
+import software.amazon.awssdk.services.ecs.model.DeleteExpressGatewayServiceResponse;
+import software.amazon.awssdk.services.ecs.model.DescribeExpressGatewayServiceRequest;
+import software.amazon.awssdk.services.ecs.model.DescribeExpressGatewayServiceResponse;
+import software.amazon.awssdk.services.ecs.model.EcsException;
+import software.amazon.awssdk.services.ecs.model.ExpressGatewayServiceInclude;
+import software.amazon.awssdk.services.ecs.model.LaunchType;
+import software.amazon.awssdk.services.ecs.model.ResourceManagementType;
+import software.amazon.awssdk.services.ecs.model.ResourceNotFoundException;
+import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceRequest;
+import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceResponse;
+import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
+
+/**
+ * Services made of one container and little else. Each is a service like others, with a task
+ * definition of its own, and marked as one that ECS looks after.
+ */
+public final class ExpressServices {
+    private static final int LONGEST_NAME = 255;
+
+    private final ApiContext context;
+    private final EcsRequest quorum;
+
+    public ExpressServices(ApiContext context, EcsRequest quorum) {
+        this.context = context;
+        this.quorum = quorum;
+    }
+
+    public CreateExpressGatewayServiceResponse create(CreateExpressGatewayServiceRequest request) {
+        ExpressRules.check(request);
+        if (request.taskDefinitionArn() == null) {
+            draft().make(request);
+        }
+        return make(request);
+    }
+
+    /** So that a request that is refused leaves no task definition behind. */
+    private ExpressServices draft() {
+        ApiContext copy = context.in(new Draft(quorum.fresh()));
+        return new ExpressServices(copy, EcsRequest.writing(copy, quorum.call()));
+    }
+
+    private CreateExpressGatewayServiceResponse make(CreateExpressGatewayServiceRequest request) {
+        Integer tasks = ExpressRules.tasks(request.scalingTarget());
+        ClusterState state = quorum.fresh();
+        String cluster = new Refs(EcsArns.of(state)).cluster(state, request.cluster()).name();
+        String name = request.serviceName() == null ? name() : request.serviceName();
+        var key = new ServiceKey(cluster, name);
+        String definition =
+                request.taskDefinitionArn() == null
+                        ? register(key, ExpressConfiguration.of(request))
+                        : suitable(state, request.taskDefinitionArn());
+        new Services(context, quorum)
+                .create(
+                        CreateServiceRequest.builder()
+                                .cluster(cluster)
+                                .serviceName(name)
+                                .taskDefinition(definition)
+                                .launchType(LaunchType.FARGATE)
+                                .desiredCount(Objects.requireNonNullElse(tasks, 1))
+                                .tags(request.tags())
+                                .build(),
+                        spec ->
+                                spec.toBuilder()
+                                        .resourceManagementType(ResourceManagementType.ECS)
+                                        .roleArn(request.infrastructureRoleArn())
+                                        .build());
+        return CreateExpressGatewayServiceResponse.builder()
+                .service(view().of(service(key), true))
+                .build();
+    }
+
+    /** The same for each attempt of a call that a client repeats. */
+    private String name() {
+        Token call = quorum.call();
+        String seed = call == null ? Long.toString(context.ids().deployment()) : call.toString();
+        UUID id = UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8));
+        return "express-" + id.toString().substring(0, 8);
+    }
+
+    /** A revision of the service's own family, in a commit of its own. */
+    private String register(ServiceKey key, ExpressConfiguration configuration) {
+        String family = key.cluster() + '-' + key.name();
+        return new TaskDefinitions(quorum.part("definition"))
+                .register(
+                        configuration.definition(
+                                family.substring(0, Math.min(family.length(), LONGEST_NAME))))
+                .taskDefinition()
+                .taskDefinitionArn();
+    }
+
+    private static String suitable(ClusterState state, String given) {
+        EcsArns names = EcsArns.of(state);
+        TaskDefinitionRow row = new Refs(names).activeDefinition(state, given);
+        if (!ExpressConfiguration.suits(row.definition())) {
+            throw ApiErrors.invalid(
+                    "The task definition of an Express service needs a container '%s' with one TCP port, and what Fargate requires."
+                            .formatted(ExpressConfiguration.CONTAINER));
+        }
+        return names.taskDefinition(row.key());
+    }
+
+    public DescribeExpressGatewayServiceResponse describe(
+            DescribeExpressGatewayServiceRequest request) {
+        ClusterState state = quorum.fresh();
+        Service service = state.services().get(key(state, request.serviceArn()));
+        if (service == null || !ExpressView.isExpress(service)) {
+            throw (EcsException)
+                    ResourceNotFoundException.builder().message("Service not found.").build();
+        }
+        boolean tagged = request.include().contains(ExpressGatewayServiceInclude.TAGS);
+        return DescribeExpressGatewayServiceResponse.builder()
+                .service(view().of(service, tagged))
+                .build();
+    }
+
+    public UpdateExpressGatewayServiceResponse update(UpdateExpressGatewayServiceRequest request) {
+        ExpressRules.check(request);
+        if (ExpressRules.describes(request)) {
+            draft().change(request);
+        }
+        return change(request);
+    }
+
+    private UpdateExpressGatewayServiceResponse change(UpdateExpressGatewayServiceRequest request) {
+        Integer tasks = ExpressRules.tasks(request.scalingTarget());
+        ClusterState state = quorum.fresh();
+        ServiceKey key = key(state, request.serviceArn());
+        Service service = express(state, key);
+        String definition = null;
+        if (request.taskDefinitionArn() != null) {
+            definition = suitable(state, request.taskDefinitionArn());
+        } else if (ExpressRules.describes(request)) {
+            definition = register(key, present(state, service).with(request));
+        }
+        new Services(context, quorum)
+                .update(
+                        UpdateServiceRequest.builder()
+                                .cluster(key.cluster())
+                                .service(key.name())
+                                .taskDefinition(definition)
+                                .desiredCount(tasks)
+                                .build());
+        return UpdateExpressGatewayServiceResponse.builder()
+                .service(view().updated(service(key)))
+                .build();
+    }
+
+    private static ExpressConfiguration present(ClusterState state, Service service) {
+        TaskDefinitionRow row =
+                new Refs(EcsArns.of(state))
+                        .activeDefinition(state, service.spec().taskDefinition());
+        return ExpressConfiguration.of(row.definition());
+    }
+
+    public DeleteExpressGatewayServiceResponse delete(DeleteExpressGatewayServiceRequest request) {
+        ClusterState state = quorum.fresh();
+        ServiceKey key = key(state, request.serviceArn());
+        express(state, key);
+        quorum.accept(new ServiceCommand.DeleteService(key, true));
+        return DeleteExpressGatewayServiceResponse.builder()
+                .service(view().of(service(key), false))
+                .build();
+    }
+
+    private static ServiceKey key(ClusterState state, String given) {
+        var refs = new Refs(EcsArns.of(state));
+        List<String> parts = refs.parts(given, "service");
+        if (parts.size() != 2) {
+            throw ApiErrors.invalid("Invalid identifier: " + given);
+        }
+        return new ServiceKey(refs.cluster(state, parts.getFirst()).name(), parts.getLast());
+    }
+
+    private static Service express(ClusterState state, ServiceKey key) {
+        Service service = Services.active(state, key);
+        if (!ExpressView.isExpress(service)) {
+            throw ApiErrors.invalid("The service %s is not an Express service.".formatted(key));
+        }
+        return service;
+    }
+
+    private Service service(ServiceKey key) {
+        Service service = quorum.state().services().get(key);
+        if (service == null) {
+            throw ApiErrors.noService();
+        }
+        return service;
+    }
+
+    private ExpressView view() {
+        return new ExpressView(quorum.state());
+    }
+}

@@ -1,0 +1,109 @@
+package io.gantry.control.services.ecs.api.service;
+
+import io.gantry.control.services.ecs.api.common.EcsArns;
+import io.gantry.control.services.ecs.api.common.Views;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.ServiceDeployment;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.ECSExpressGatewayService;
+import software.amazon.awssdk.services.ecs.model.ExpressGatewayServiceConfiguration;
+import software.amazon.awssdk.services.ecs.model.ExpressGatewayServiceStatus;
+import software.amazon.awssdk.services.ecs.model.ResourceManagementType;
+import software.amazon.awssdk.services.ecs.model.UpdatedExpressGatewayService;
+
+/** Express services as ECS describes them. */
+final class ExpressView {
+    private final ClusterState state;
+    private final EcsArns names;
+
+    ExpressView(ClusterState state) {
+        this.state = state;
+        this.names = EcsArns.of(state);
+    }
+
+    static boolean isExpress(Service service) {
+        return service.spec().resourceManagementType() == ResourceManagementType.ECS;
+    }
+
+    ECSExpressGatewayService of(Service service, boolean tagged) {
+        ServiceDeployment.Key ongoing = service.ongoing();
+        var builder =
+                ECSExpressGatewayService.builder()
+                        .cluster(names.cluster(service.key().cluster()))
+                        .serviceName(service.key().name())
+                        .serviceArn(names.service(service.key()))
+                        .infrastructureRoleArn(service.spec().roleArn())
+                        .status(status(service))
+                        .currentDeployment(
+                                ongoing == null ? null : names.serviceDeployment(ongoing))
+                        .activeConfigurations(
+                                service.deployments().stream()
+                                        .map(each -> configuration(service, each))
+                                        .toList())
+                        .createdAt(Views.time(service.createdAtMillis()))
+                        .updatedAt(updatedAt(service));
+        if (tagged) {
+            builder.tags(service.tags());
+        }
+        return builder.build();
+    }
+
+    UpdatedExpressGatewayService updated(Service service) {
+        return UpdatedExpressGatewayService.builder()
+                .cluster(names.cluster(service.key().cluster()))
+                .serviceName(service.key().name())
+                .serviceArn(names.service(service.key()))
+                .status(status(service))
+                .targetConfiguration(
+                        service.deployments().isEmpty()
+                                ? null
+                                : configuration(service, service.deployments().getFirst()))
+                .createdAt(Views.time(service.createdAtMillis()))
+                .updatedAt(updatedAt(service))
+                .build();
+    }
+
+    private static ExpressGatewayServiceStatus status(Service service) {
+        return ExpressGatewayServiceStatus.builder().statusCode(service.status().name()).build();
+    }
+
+    private static @Nullable Instant updatedAt(Service service) {
+        return Views.time(
+                service.deployments().stream()
+                        .mapToLong(Deployment::updatedAtMillis)
+                        .max()
+                        .orElse(service.createdAtMillis()));
+    }
+
+    /** There is nothing yet that would lead to the tasks, so there are no ingress paths. */
+    private ExpressGatewayServiceConfiguration configuration(
+            Service service, Deployment deployment) {
+        var builder =
+                ExpressGatewayServiceConfiguration.builder()
+                        .serviceRevisionArn(
+                                names.serviceRevision(service.key(), deployment.number()))
+                        .taskDefinitionArn(names.taskDefinition(deployment.taskDefinition()))
+                        .scalingTarget(
+                                s ->
+                                        s.minTaskCount(service.desiredCount())
+                                                .maxTaskCount(service.desiredCount()))
+                        .ingressPaths(List.of())
+                        .createdAt(Views.time(deployment.createdAtMillis()));
+        TaskDefinitionRow row = state.taskDefinitions().get(deployment.taskDefinition());
+        if (row != null) {
+            var form = ExpressConfiguration.of(row.definition());
+            builder.executionRoleArn(form.executionRole())
+                    .taskRoleArn(form.taskRole())
+                    .cpu(form.cpu())
+                    .memory(form.memory())
+                    .cpuArchitecture(form.architecture())
+                    .primaryContainer(form.container());
+        }
+        return builder.build();
+    }
+}

@@ -1,0 +1,44 @@
+package io.gantry.control.services.ecs.api.task;
+
+import io.gantry.common.model.TaskId;
+import io.gantry.common.wire.Identity;
+import java.util.List;
+
+/** The sessions that ExecuteCommand begins, wherever in the installation they are held. */
+public interface CommandSessions {
+
+    /**
+     * A command that is to be executed in a container that runs.
+     *
+     * @param command as the client wrote it
+     * @param words what to execute
+     */
+    record Order(
+            String cluster,
+            TaskId task,
+            String container,
+            String command,
+            List<String> words,
+            Identity client) {
+        public Order {
+            words = List.copyOf(words);
+        }
+    }
+
+    /**
+     * How a client gets to its session.
+     *
+     * @param path of the data channel, with its query, at any node
+     * @param token for {@link #resume}, too: good once, and briefly
+     */
+    record Ticket(String session, String path, String token) {}
+
+    /** Begins a session. The command is executed once the client is there. */
+    Ticket begin(Order order);
+
+    /** Lets the client of a session come back that was lost. */
+    Ticket resume(String session);
+
+    /** Ends a session if there is one. Returns at once. */
+    void terminate(String session);
+}

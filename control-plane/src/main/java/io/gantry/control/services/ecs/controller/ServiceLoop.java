@@ -1,0 +1,290 @@
+package io.gantry.control.services.ecs.controller;
+
+import io.gantry.common.model.IdSource;
+import io.gantry.common.time.Timers;
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.CommandLog.Committed;
+import io.gantry.control.kernel.log.LogUnavailable;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.services.ecs.core.command.EcsReply;
+import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
+import io.gantry.control.services.ecs.core.reconcile.ManagedPlan;
+import io.gantry.control.services.ecs.core.reconcile.Reconciler;
+import io.gantry.control.services.ecs.core.reconcile.Reconciler.Look;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ManagedDaemon;
+import io.gantry.control.services.ecs.core.state.Priority;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.transition.DirtyKeys;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Proposes the next step of every service that somebody touched. Notices only say where to look, so
+ * a burst of them costs one look; a service has at most one plan on its way.
+ */
+public final class ServiceLoop {
+    private static final Logger log = LoggerFactory.getLogger(ServiceLoop.class);
+
+    /** How often services that lack tasks look for room that has become free. */
+    static final Duration RETRY = Duration.ofSeconds(1);
+
+    /**
+     * How long a service is left alone after a step, for each of its tasks; several times what the
+     * look has taken. Large ones are touched all the time while their tasks start.
+     */
+    private static final Duration REST = Duration.ofNanos(10_000);
+
+    /** The same after a look that has found nothing to do. */
+    private static final Duration LONG_REST = REST.multipliedBy(10);
+
+    private static final long UNSEEN = -1;
+
+    private final Replica replica;
+    private final CommandLog commands;
+    private final Timers timers;
+    private final IdSource ids;
+    private final RandomGenerator random;
+    private final Set<ServiceKey> dirty = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final InFlightPlans underWay = new InFlightPlans();
+
+    /** Services that lack something, with the last command that was applied when that was seen. */
+    private final Map<ServiceKey, Long> lacking = new HashMap<>();
+
+    /** Services that were looked at a moment ago. */
+    private final Set<ServiceKey> resting = new HashSet<>();
+
+    private volatile boolean running;
+    private boolean retrying;
+
+    /** Whether a plan has found too little room beside those on their way. */
+    private boolean crowded;
+
+    public ServiceLoop(
+            Replica replica,
+            CommandLog commands,
+            Timers timers,
+            IdSource ids,
+            RandomGenerator random) {
+        this.replica = replica;
+        this.commands = commands;
+        this.timers = timers;
+        this.ids = ids;
+        this.random = random;
+    }
+
+    /** The same for another region or account. */
+    ServiceLoop in(AccountRegion namespace) {
+        return new ServiceLoop(
+                replica.in(namespace), commands.within(namespace), timers, ids, random);
+    }
+
+    /** A term begins: nothing is known, so every service has to be looked at. */
+    void start() {
+        running = true;
+        // A plan of an earlier term may still land. Two plans on their way do no harm: the
+        // service's
+        // version lets one of them in.
+        underWay.clear();
+        lacking.clear();
+        touchedAll();
+    }
+
+    void stop() {
+        running = false;
+        dirty.clear();
+    }
+
+    /** May be called from any thread. */
+    void touched(DirtyKeys touched) {
+        if (running && !touched.services().isEmpty()) {
+            dirty.addAll(touched.services());
+            schedule();
+        }
+    }
+
+    /** May be called from any thread. */
+    void touchedAll() {
+        if (running) {
+            ClusterState.of(replica.state()).services().forEach((key, service) -> dirty.add(key));
+            ClusterState.of(replica.state())
+                    .managed()
+                    .daemons()
+                    .forEach((key, daemon) -> dirty.add(key));
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        if (scheduled.compareAndSet(false, true)) {
+            timers.run(this::lookAtDirty);
+        }
+    }
+
+    private void lookAtDirty() {
+        scheduled.set(false);
+        // Each in a task of its own: one that fails must not keep the others waiting.
+        inOrder().forEach(key -> timers.run(() -> lookIfDirty(key)));
+    }
+
+    /** What is scarce goes to the most important ones: they are planned first. */
+    private List<ServiceKey> inOrder() {
+        ClusterState state = ClusterState.of(replica.state());
+        var priorities = new HashMap<ServiceKey, Integer>();
+        for (ServiceKey key : dirty) {
+            if (!resting.contains(key)) {
+                Service service = state.services().get(key);
+                priorities.put(key, service == null ? 0 : Priority.of(state, service));
+            }
+        }
+        return priorities.entrySet().stream()
+                .sorted(
+                        Map.Entry.<ServiceKey, Integer>comparingByValue()
+                                .reversed()
+                                .thenComparing(Map.Entry.comparingByKey()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private void lookIfDirty(ServiceKey key) {
+        boolean ready = !underWay.has(key) && !resting.contains(key) && !isBusy();
+        if (running && ready && dirty.remove(key)) {
+            look(key);
+        }
+    }
+
+    private void rest(Service service, Duration forEachTask) {
+        resting.add(service.key());
+        timers.after(forEachTask.multipliedBy(service.desiredCount()), () -> wake(service.key()));
+    }
+
+    private void wake(ServiceKey key) {
+        resting.remove(key);
+        lookIfDirty(key);
+    }
+
+    /** Whoever has to wait is looked at when a plan has landed. */
+    private boolean isBusy() {
+        return underWay.isFull() || (crowded && !underWay.isEmpty());
+    }
+
+    private void look(ServiceKey key) {
+        ClusterState state = ClusterState.of(replica.state());
+        if (key.isDaemon()) {
+            lookAtDaemon(state, state.managed().daemons().get(key));
+            return;
+        }
+        Service service = state.services().get(key);
+        if (service == null || !service.active()) {
+            lacking.remove(key);
+            return;
+        }
+        Look found = Reconciler.look(underWay.ahead(state), service, ids, random);
+        CommitPlan plan = found.plan();
+        rest(service, plan == null ? LONG_REST : REST);
+        crowded = plan != null && plan.complaint() != null && !underWay.isEmpty();
+        if (crowded) {
+            // Some of that room may stay free: this is for the state to say, not for our guess.
+            dirty.add(key);
+            return;
+        }
+        remember(key, found.missing() > 0, state.sequence());
+        if (plan != null) {
+            submit(key, plan);
+        }
+    }
+
+    private void lookAtDaemon(ClusterState state, @Nullable ManagedDaemon daemon) {
+        Command step = daemon == null ? null : ManagedPlan.next(state, daemon, ids);
+        if (daemon != null && step != null) {
+            submit(daemon.key(), step);
+        }
+    }
+
+    private void submit(ServiceKey key, Command plan) {
+        underWay.add(key, plan);
+        var _ =
+                commands.submit(plan)
+                        .whenComplete(
+                                (committed, failure) ->
+                                        timers.run(() -> landed(key, committed, failure)));
+    }
+
+    private void landed(
+            ServiceKey key, @Nullable Committed committed, @Nullable Throwable failure) {
+        underWay.remove(key);
+        if (failure != null) {
+            if (!(failure instanceof LogUnavailable)) {
+                log.atWarn().setCause(failure).addKeyValue("service", key).log("plan failed");
+            }
+            remember(key, true, UNSEEN);
+        }
+        boolean again =
+                committed != null
+                        && switch (committed.reply()) {
+                            case Reply.Refused refused -> true;
+                            case EcsReply.Started started -> !started.refused().isEmpty();
+                            default -> false;
+                        };
+        if (again) {
+            dirty.add(key);
+        }
+        if (!dirty.isEmpty()) {
+            schedule();
+        }
+    }
+
+    /** Services that lack something look again from time to time, as room may become free. */
+    private void remember(ServiceKey key, boolean lacks, long sequence) {
+        if (lacks) {
+            lacking.put(key, sequence);
+            retryLater();
+        } else {
+            lacking.remove(key);
+        }
+    }
+
+    private void retryLater() {
+        if (!retrying) {
+            retrying = true;
+            timers.after(RETRY, this::retry);
+        }
+    }
+
+    /** Where no command was applied meanwhile, another look would see the same. */
+    private void retry() {
+        retrying = false;
+        if (!running || lacking.isEmpty()) {
+            return;
+        }
+        long now = replica.state().sequence();
+        lacking.forEach(
+                (key, seen) -> {
+                    if (seen != now) {
+                        dirty.add(key);
+                    }
+                });
+        lacking.keySet().removeAll(dirty);
+        if (!lacking.isEmpty()) {
+            retryLater();
+        }
+        if (!dirty.isEmpty()) {
+            schedule();
+        }
+    }
+}

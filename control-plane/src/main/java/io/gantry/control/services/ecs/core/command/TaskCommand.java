@@ -1,0 +1,236 @@
+package io.gantry.control.services.ecs.core.command;
+
+import io.gantry.common.model.TaskId;
+import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Token;
+import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
+import io.gantry.control.services.ecs.core.state.Footprint;
+import io.gantry.control.services.ecs.core.state.Job;
+import io.gantry.control.services.ecs.core.state.Provision;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.NetworkBinding;
+import software.amazon.awssdk.services.ecs.model.Tag;
+import software.amazon.awssdk.services.ecs.model.TaskOverride;
+
+/** The commands about tasks. */
+public sealed interface TaskCommand extends EcsCommand {
+    /**
+     * Starts tasks that somebody has placed. Each start is judged by itself. Answered by {@link
+     * EcsReply.Started}, or {@link Reply.Refused}.
+     *
+     * @param token null if the caller gave none
+     * @param fingerprint of the request, to tell another use of the token
+     * @param continuing whether this places what an earlier command of the same request could not
+     */
+    record RunTasks(
+            String cluster,
+            TaskDefinitionKey taskDefinition,
+            @Nullable Token token,
+            String fingerprint,
+            boolean continuing,
+            Launch launch,
+            List<Start> starts)
+            implements TaskCommand {}
+
+    /**
+     * What all tasks of one request have in common.
+     *
+     * @param distinctInstance no two of these tasks, nor of their group, on one machine
+     * @param loss when the tasks are given up because nothing is heard of their worker, if that
+     *     worker knows of leases; null for never
+     * @param memberOf queries that a machine has to meet all of
+     */
+    record Launch(
+            String group,
+            @Nullable String startedBy,
+            String launchType,
+            @Nullable TaskOverride overrides,
+            boolean executeCommand,
+            List<Tag> tags,
+            boolean distinctInstance,
+            Footprint footprint,
+            @Nullable DisconnectPolicy loss,
+            List<String> memberOf) {
+        public Launch {
+            memberOf = List.copyOf(memberOf);
+        }
+
+        /** Tasks for any machine. */
+        public Launch(
+                String group,
+                @Nullable String startedBy,
+                String launchType,
+                @Nullable TaskOverride overrides,
+                boolean executeCommand,
+                List<Tag> tags,
+                boolean distinctInstance,
+                Footprint footprint,
+                @Nullable DisconnectPolicy loss) {
+            this(
+                    group,
+                    startedBy,
+                    launchType,
+                    overrides,
+                    executeCommand,
+                    tags,
+                    distinctInstance,
+                    footprint,
+                    loss,
+                    List.of());
+        }
+
+        /** Tasks for any machine that are never given up. */
+        public Launch(
+                String group,
+                @Nullable String startedBy,
+                String launchType,
+                @Nullable TaskOverride overrides,
+                boolean executeCommand,
+                List<Tag> tags,
+                boolean distinctInstance,
+                Footprint footprint) {
+            this(
+                    group,
+                    startedBy,
+                    launchType,
+                    overrides,
+                    executeCommand,
+                    tags,
+                    distinctInstance,
+                    footprint,
+                    null);
+        }
+    }
+
+    /**
+     * A task and where it goes.
+     *
+     * @param containers as they are before anything is known of them
+     * @param provision its capacity beyond the launch type; null for nothing special
+     */
+    record Start(
+            TaskId task,
+            WorkerId worker,
+            List<Task.Container> containers,
+            @Nullable Provision provision) {
+
+        /** A task of a plain launch type. */
+        public Start(TaskId task, WorkerId worker, List<Task.Container> containers) {
+            this(task, worker, containers, null);
+        }
+
+        /** Its capacity beyond the launch type. */
+        public Provision provided() {
+            return provision == null ? Provision.NONE : provision;
+        }
+    }
+
+    /** Answered by {@link Reply.Done} or {@link Reply.Refused}. */
+    record StopTask(TaskId task, String stopCode, String reason) implements TaskCommand {}
+
+    /** What agents have reported, of one or many workers. Answered by {@link Reply.Done}. */
+    record ObserveTasks(List<Observation> observations) implements TaskCommand {}
+
+    /**
+     * A report on one task. Times are milliseconds since the epoch, 0 for not told.
+     *
+     * @param status null if only containers changed
+     */
+    record Observation(
+            TaskId task,
+            Task.@Nullable Status status,
+            @Nullable String reason,
+            List<ContainerSeen> containers,
+            long pullStartedAt,
+            long pullStoppedAt,
+            long executionStoppedAt) {}
+
+    /** A report on one container; what is null was not told. */
+    record ContainerSeen(
+            String name,
+            Task.@Nullable Status status,
+            @Nullable Integer exitCode,
+            @Nullable String reason,
+            @Nullable String runtimeId,
+            @Nullable String imageDigest,
+            @Nullable List<NetworkBinding> bindings,
+            Task.@Nullable Health health) {}
+
+    /**
+     * Protects tasks of services against their schedulers, or no longer. Tasks that are gone, stop
+     * or belong to no service are left out. Answered by {@link EcsReply.Protected}.
+     *
+     * @param forMillis how long from now on; 0 ends the protection
+     */
+    record ProtectTasks(List<TaskId> tasks, long forMillis) implements TaskCommand {}
+
+    /**
+     * Tasks of a request whose tags ask for more than to run once, at once. Each is placed if it
+     * can be, or waits if it may, or else is refused. Answered by {@link EcsReply.Started}, where
+     * those that wait count as started, or {@link Reply.Refused}.
+     *
+     * @param token null if the caller gave none
+     * @param fingerprint of the request, to tell another use of the token
+     * @param continuing whether this is about what an earlier command of the same request could not
+     *     place
+     */
+    record RunJobs(
+            String cluster,
+            Job.Ask ask,
+            @Nullable Token token,
+            String fingerprint,
+            boolean continuing,
+            List<Newcomer> newcomers)
+            implements TaskCommand {}
+
+    /**
+     * A task that somebody wants.
+     *
+     * @param worker where somebody would place it now; null for nowhere
+     * @param provision its capacity beyond the launch type; null for nothing special
+     */
+    record Newcomer(
+            TaskId task,
+            List<Task.Container> containers,
+            @Nullable WorkerId worker,
+            @Nullable Provision provision) {}
+
+    /**
+     * Places tasks that wait. Each is judged by itself. Answered by {@link EcsReply.Started}.
+     *
+     * @param placings in the order in which the tasks should be placed
+     */
+    record PlaceJobs(String cluster, List<Placing> placings) implements TaskCommand {}
+
+    /** A task that waits and where it goes. */
+    record Placing(TaskId task, WorkerId worker) {}
+
+    /**
+     * Room for one task on a machine.
+     *
+     * @param victims tasks there that have to stop for it, perhaps none as others stop anyway
+     */
+    record Eviction(WorkerId worker, List<TaskId> victims) {
+        public Eviction {
+            victims = List.copyOf(victims);
+        }
+    }
+
+    /**
+     * Stops less important tasks so that there is room for some that are about to be started. Each
+     * part is judged by itself. Answered by {@link Reply.Done} or {@link Reply.Refused}.
+     *
+     * @param launch what will be started; its tags say how important it is
+     * @param count how many tasks lack room, those included for which it is made already
+     */
+    record MakeRoom(String cluster, Launch launch, int count, List<Eviction> evictions)
+            implements TaskCommand {
+        public MakeRoom {
+            evictions = List.copyOf(evictions);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.gantry.control.services.ecs.core.event;
+
+import io.gantry.common.model.TaskId;
+import io.gantry.control.services.ecs.core.event.Happening.Action;
+import io.gantry.control.services.ecs.core.event.Happening.DeploymentMoved;
+import io.gantry.control.services.ecs.core.event.Happening.ServiceActed;
+import io.gantry.control.services.ecs.core.event.Happening.TaskChanged;
+import io.gantry.control.services.ecs.core.event.Happening.WorkerChanged;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
+import io.gantry.control.services.ecs.core.state.Job;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Service.Event;
+import io.gantry.control.services.ecs.core.state.ServiceDeployment;
+import io.gantry.control.services.ecs.core.state.ServiceRevision;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what a command has made happen. Takes time for what has changed, not for what is there. */
+public final class EventDeriver {
+    private static final String BREAKER = "ECS deployment circuit breaker: ";
+    private static final String OTHERS = "ECS deployment: ";
+
+    private final ClusterState before;
+    private final ClusterState after;
+    private final List<Happening> found = new ArrayList<>();
+
+    private EventDeriver(ClusterState before, ClusterState after) {
+        this.before = before;
+        this.after = after;
+    }
+
+    /** In an order that depends on the two states alone: tasks, machines, services. */
+    public static List<Happening> between(ClusterState before, ClusterState after) {
+        var happenings = new EventDeriver(before, after);
+        after.tasks().forEachChange(before.tasks(), happenings::task);
+        after.jobs().rows().forEachChange(before.jobs().rows(), happenings::job);
+        after.workers().forEachChange(before.workers(), (_, worker) -> happenings.worker(worker));
+        after.services()
+                .forEachChange(before.services(), (_, service) -> happenings.service(service));
+        return happenings.found;
+    }
+
+    private void task(TaskId id, @Nullable Task task) {
+        if (task == null) {
+            return;
+        }
+        Task earlier = before.tasks().get(id);
+        if (earlier == null || earlier.version() != task.version()) {
+            found.add(new TaskChanged(task));
+        }
+    }
+
+    /** One without a place is described as a task too. */
+    private void job(TaskId id, @Nullable Job job) {
+        if (job == null || after.tasks().get(id) != null) {
+            return;
+        }
+        Job earlier = before.jobs().rows().get(id);
+        if (earlier == null || earlier.stage() != job.stage()) {
+            found.add(new TaskChanged(job.shown()));
+        }
+    }
+
+    private void worker(@Nullable Worker worker) {
+        if (worker == null) {
+            return;
+        }
+        Worker earlier = before.workers().get(worker.id());
+        if (earlier == null || earlier.version() != worker.version()) {
+            found.add(new WorkerChanged(worker));
+        }
+    }
+
+    private void service(@Nullable Service service) {
+        if (service == null) {
+            return;
+        }
+        Service earlier = before.services().get(service.key());
+        List<Event> news = news(earlier, service);
+        if (earlier != null) {
+            earlier.deployments().stream()
+                    .filter(each -> service.deployment(each.number()) == null)
+                    .forEach(each -> gone(service, each, news));
+        }
+        for (Deployment each : service.deployments().reversed()) {
+            if (each.set() == null) {
+                deployment(service, earlier, each, news);
+            }
+        }
+        if (earlier != null
+                && service.daemon()
+                && earlier.desiredCount() != service.desiredCount()) {
+            found.add(
+                    new ServiceActed(
+                            service.key(),
+                            Action.SERVICE_DESIRED_COUNT_UPDATED,
+                            null,
+                            List.of(),
+                            service.desiredCount(),
+                            null));
+        }
+        for (Event each : news.reversed()) {
+            ServiceActed acted = ServiceWords.event(service.key(), each.message());
+            if (acted != null) {
+                found.add(acted);
+            }
+        }
+    }
+
+    private void deployment(
+            Service service, @Nullable Service earlier, Deployment now, List<Event> news) {
+        Deployment was = earlier == null ? null : earlier.deployment(now.number());
+        String back = ServiceWords.rollback(now.id());
+        boolean returns = news.stream().anyMatch(each -> each.message().endsWith(back));
+        if (earlier != null && returns && now.rollout() != Rollout.IN_PROGRESS) {
+            // All of its tasks were still there, so that it was complete at once.
+            String who = isTripped(service, earlier.primary()) ? BREAKER : OTHERS;
+            String why = who + "rolling back to deploymentId " + now.id() + ".";
+            found.add(
+                    new DeploymentMoved(
+                            service.key(), now.again(now.desired(), why, after.nowMillis())));
+        }
+        if (returns || was == null || !was.stage().equals(now.stage())) {
+            found.add(new DeploymentMoved(service.key(), now));
+        }
+    }
+
+    /** One that failed when it had no tasks left is forgotten at once, but for the diary. */
+    private void gone(Service service, Deployment last, List<Event> news) {
+        String failed = ServiceWords.failure(last.id());
+        for (Event each : news) {
+            int at = each.message().indexOf(failed);
+            if (at >= 0) {
+                String why = each.message().substring(at + failed.length());
+                String reason = (isTripped(service, last) ? BREAKER : OTHERS) + why;
+                found.add(
+                        new DeploymentMoved(service.key(), last.failed(reason, after.nowMillis())));
+            }
+        }
+    }
+
+    private boolean isTripped(Service service, Deployment deployment) {
+        var revision = new ServiceRevision.Key(service.key(), deployment.number());
+        ServiceDeployment row =
+                after.releases().deployments().get(ServiceDeployment.Key.of(revision));
+        return row != null && row.trial().tripped();
+    }
+
+    /** What has been written into the diary since, newest first. */
+    private static List<Event> news(@Nullable Service earlier, Service service) {
+        if (earlier == null || earlier.events().isEmpty()) {
+            return service.events();
+        }
+        Event latest = earlier.events().getFirst();
+        return service.events().stream()
+                .takeWhile(event -> !event.id().equals(latest.id()))
+                .toList();
+    }
+}

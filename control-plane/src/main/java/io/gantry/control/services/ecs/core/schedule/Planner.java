@@ -1,0 +1,85 @@
+package io.gantry.control.services.ecs.core.schedule;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.model.WorkerId;
+import io.gantry.control.services.ecs.core.schedule.Refusal.Reason;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** Finds places for tasks: filter, constraints, strategies, plan. */
+public final class Planner {
+
+    private Planner() {}
+
+    /**
+     * A proposal from one state. It reserves nothing: whoever applies it checks again. Workers are
+     * compared once, however many tasks they have: all of the cluster, or a {@link Sample} of very
+     * many. What is equal is left to chance, so that nodes that plan at once spread out.
+     */
+    public static Plan plan(ClusterState state, Demand demand, RandomGenerator random) {
+        if (demand.count() == 0) {
+            return new Plan(List.of(), 0, List.of());
+        }
+        Sample sample = Sample.of(state, demand);
+        Plan plan = sample == null ? null : sample.plan(state, demand, random);
+        if (plan != null) {
+            return plan;
+        }
+        var search = new Search(state, demand, random);
+        state.eachWorkerOf(demand.cluster(), search::add);
+        return search.choose();
+    }
+
+    /**
+     * Whether tasks can go where somebody wants them: one on each of these workers, one after the
+     * other.
+     *
+     * @param wanted workers of the state; one that comes twice is to get two
+     */
+    public static Plan at(ClusterState state, Demand demand, List<WorkerId> wanted) {
+        var filter = new Filter(demand, DaemonGate.of(state, demand.cluster()));
+        Map<WorkerId, Candidate> candidates = new HashMap<>();
+        var places = new ArrayList<WorkerId>();
+        var refusals = new ArrayList<Refusal>();
+        for (WorkerId id : wanted) {
+            Candidate candidate =
+                    candidates.computeIfAbsent(
+                            id,
+                            key -> {
+                                Worker worker = Check.present(state.workers().get(key), key);
+                                return new Candidate(Search.kept(state, demand, worker), 0);
+                            });
+            Reason reason = filter.refusal(candidate.worker());
+            if (reason == null) {
+                places.add(id);
+                candidate.take(demand.footprint(), demand.group());
+            } else {
+                refusals.add(new Refusal(id, reason));
+            }
+        }
+        return new Plan(places, refusals.size(), refusals);
+    }
+
+    /**
+     * Whether {@link #plan} would find a place for one task among these workers.
+     *
+     * @param workers those that are not in the state any more have none
+     */
+    public static boolean hasRoom(ClusterState state, Demand demand, List<WorkerId> workers) {
+        var filter = new Filter(demand, DaemonGate.of(state, demand.cluster()));
+        List<DaemonNeed> daemons = DaemonNeed.in(state, demand.cluster());
+        return workers.stream()
+                .flatMap(id -> Stream.ofNullable(state.workers().get(id)))
+                .filter(worker -> worker.cluster().equals(demand.cluster()))
+                .filter(worker -> worker.status() == Worker.Status.ACTIVE)
+                .filter(worker -> demand.capacity().has(worker))
+                .map(worker -> Search.kept(state, demand, DaemonNeed.kept(state, daemons, worker)))
+                .anyMatch(worker -> filter.refusal(worker) == null);
+    }
+}

@@ -1,0 +1,63 @@
+package io.gantry.control.services.ecs.core.state;
+
+import io.gantry.control.services.ecs.core.state.Task.Container;
+import io.gantry.control.services.ecs.core.state.Task.Status;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far a task is.
+ *
+ * @param stopCode in ECS's words, once it is known why the task stops
+ * @param protectedUntil until then its service's scheduler leaves it alone, in milliseconds since
+ *     the epoch; null for never, as nearly all tasks are
+ * @param lost whether its worker is lost; what runs in its place is not to run beside it
+ */
+public record TaskProgress(
+        Status last,
+        Status desired,
+        List<Container> containers,
+        TaskTimes times,
+        @Nullable String stopCode,
+        @Nullable String stoppedReason,
+        @Nullable Long protectedUntil,
+        boolean lost) {
+    public TaskProgress {
+        containers = List.copyOf(containers);
+    }
+
+    TaskProgress stopping(@Nullable String code, @Nullable String reason, long nowMillis) {
+        boolean first = stopCode == null;
+        return new TaskProgress(
+                last,
+                Status.STOPPED,
+                containers,
+                times.stopping(nowMillis),
+                first ? code : stopCode,
+                first ? reason : stoppedReason,
+                protectedUntil,
+                lost);
+    }
+
+    TaskProgress observed(Status status, List<Container> seen, TaskTimes seenTimes) {
+        return new TaskProgress(
+                last.latest(status),
+                desired,
+                seen,
+                seenTimes,
+                stopCode,
+                stoppedReason,
+                protectedUntil,
+                lost);
+    }
+
+    TaskProgress protectedUntil(@Nullable Long millis) {
+        return new TaskProgress(
+                last, desired, containers, times, stopCode, stoppedReason, millis, lost);
+    }
+
+    TaskProgress lost(boolean now) {
+        return new TaskProgress(
+                last, desired, containers, times, stopCode, stoppedReason, protectedUntil, now);
+    }
+}

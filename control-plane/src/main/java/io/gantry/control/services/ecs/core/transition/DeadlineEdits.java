@@ -1,0 +1,59 @@
+package io.gantry.control.services.ecs.core.transition;
+
+import io.gantry.common.model.TaskId;
+import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.Token;
+import io.gantry.control.services.ecs.core.state.EcsDeadline;
+import io.gantry.control.services.ecs.core.state.ManagedDeployment;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.ServiceDeployment;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
+
+/** What happens when deadlines pass. */
+final class DeadlineEdits {
+
+    private final Transaction edit;
+    private final DeletedDefinitions definitions;
+
+    DeadlineEdits(Transaction edit) {
+        this.edit = edit;
+        this.definitions = new DeletedDefinitions(edit);
+    }
+
+    void pass(EcsDeadline kind, String subject) {
+        switch (kind) {
+            case LOOK_AT_SERVICE -> edit.services().look(ServiceKey.parse(subject));
+            case FORGET_TASK -> {
+                edit.tasks().forget(TaskId.parse(subject));
+                edit.jobs().forget(TaskId.parse(subject));
+            }
+            case FORGET_SERVICE -> {
+                var key = ServiceKey.parse(subject);
+                Service service = edit.serviceRows().get(key);
+                if (service != null && service.status() == Service.LifeStatus.INACTIVE) {
+                    edit.serviceRows().remove(key);
+                    edit.services().releases().forgetRevisions(key);
+                }
+            }
+            case FORGET_CLUSTER -> edit.clusters().forget(subject);
+            case FORGET_TASK_DEFINITION -> definitions.forget(TaskDefinitionKey.parse(subject));
+            case FORGET_WORKER -> edit.workers().forget(WorkerId.parse(subject));
+            case FORGET_CAPACITY_PROVIDER -> edit.capacity().forget(subject);
+            case LOOK_AT_ZONES -> edit.fleet().lookAtZones(subject);
+            case INTERRUPT_WORKER -> edit.interruptions().end(WorkerId.parse(subject));
+            case END_DRAIN -> edit.drains().end(WorkerId.parse(subject));
+            case LOOK_AT_DRAIN -> edit.drains().look(WorkerId.parse(subject));
+            case FORGET_TOKEN -> edit.tokenRows().remove(Token.parse(subject));
+            case FORGET_SERVICE_DEPLOYMENT ->
+                    edit.serviceDeploymentRows().remove(ServiceDeployment.Key.parse(subject));
+            case END_WAIT -> edit.jobs().expire(TaskId.parse(subject));
+            case END_RUN -> edit.jobs().timeOut(TaskId.parse(subject));
+            case LOOK_AT_JOB -> edit.jobs().look(TaskId.parse(subject));
+            case FORGET_DAEMON_DEPLOYMENT ->
+                    edit.managed().forget(ManagedDeployment.Key.parse(subject));
+
+            case END_PROTECTION -> edit.protections().end(TaskId.parse(subject));
+        }
+    }
+}

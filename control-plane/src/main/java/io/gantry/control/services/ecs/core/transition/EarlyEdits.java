@@ -1,0 +1,41 @@
+package io.gantry.control.services.ecs.core.transition;
+
+import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
+import io.gantry.control.services.ecs.core.rollout.EarlySuccess;
+import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
+import io.gantry.control.services.ecs.core.state.Service;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Finds rolling deployments that have succeeded by criteria of their own. */
+final class EarlyEdits {
+    private final ReleaseEdits releases;
+
+    EarlyEdits(ReleaseEdits releases) {
+        this.releases = releases;
+    }
+
+    /**
+     * Whether the primary deployment of the service is complete although there is still something
+     * to do for it.
+     *
+     * @param census of the service, which is only asked for if it matters
+     */
+    boolean hasSucceeded(Service service, Supplier<ServiceTasks> census) {
+        EarlySuccess criteria = releases.earlySuccess(service);
+        Deployment primary = service.primary();
+        return criteria != null
+                && primary.rollout() == Rollout.IN_PROGRESS
+                && primary.running() >= criteria.needed()
+                && healthyOf(primary, census.get()) >= criteria.needed()
+                && !releases.bakes(service)
+                && !(criteria.cleansFirst() && service.deployments().size() > 1);
+    }
+
+    private static long healthyOf(Deployment deployment, ServiceTasks census) {
+        return Stream.concat(census.current().stream(), census.leaving().stream())
+                .filter(task -> task.deployment() == deployment.number() && census.healthy(task))
+                .count();
+    }
+}

@@ -1,0 +1,335 @@
+package io.gantry.control.services.ecs.stream;
+
+import io.gantry.common.stream.Channel;
+import io.gantry.common.stream.StreamControl;
+import io.gantry.common.time.Clock;
+import io.gantry.control.services.ecs.exec.DataChannel;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A command that was asked for by ExecuteCommand: Amazon's plugin on one side, a worker on the
+ * other. The worker is called when the first client is there. A client that is lost has some time
+ * to come back; the command goes on meanwhile. All fields belong to one event loop.
+ */
+final class CommandSession implements Carried, DataChannel.Ends {
+    private static final Logger log = LoggerFactory.getLogger(CommandSession.class);
+
+    /** Of output that a client has not acknowledged, until the worker has to wait. */
+    private static final int WINDOW_BYTES = 512 << 10;
+
+    /** Of input that the worker has not taken, until clients have to repeat theirs. */
+    private static final int MOST_INPUT_BYTES = 1 << 20;
+
+    private static final long LAST_WORD_NANOS = 2_000_000_000;
+
+    private static final String WORKER_LOST = "The connection to the worker was lost.";
+
+    private final Vertx vertx;
+    private final Context context;
+    private final Streams streams;
+    private final Callable<Peer> call;
+    private final Patience patience;
+    private final Clock clock;
+    private final DataChannel channel;
+    private final Runnable gone;
+    private final long timer;
+    private final Set<String> used = ConcurrentHashMap.newKeySet();
+    private @Nullable Peer client;
+    private @Nullable Peer worker;
+    private @Nullable Pulse pulse;
+    private boolean called;
+    private boolean answered;
+    private boolean prepared;
+    private boolean paused = true;
+    private boolean disposed;
+    private long inputBytes;
+
+    /** When the client left, or the session began to wait for the first one. */
+    private long aloneSince;
+
+    private long heardAt;
+    private long beatAt;
+
+    /** When to clear up, whatever the client does; 0 while the session goes on. */
+    private long clearAt;
+
+    /**
+     * Waits for a client.
+     *
+     * @param channel makes the client's side, given this one
+     * @param call has the worker dial back, and blocks until it has
+     * @param gone called once, when the session is over
+     */
+    CommandSession(
+            Vertx vertx,
+            Streams streams,
+            Function<DataChannel.Ends, DataChannel> channel,
+            Callable<Peer> call,
+            Patience patience,
+            Clock clock,
+            Runnable gone) {
+        this.vertx = vertx;
+        this.context = vertx.getOrCreateContext();
+        this.streams = streams;
+        this.call = call;
+        this.patience = patience;
+        this.clock = clock;
+        this.gone = gone;
+        this.channel = channel.apply(this);
+        this.aloneSince = clock.nanoTime();
+        this.heardAt = aloneSince;
+        this.beatAt = aloneSince;
+        this.timer = vertx.setPeriodic(DataChannel.TICK_MILLIS, tick -> run(this::tick));
+    }
+
+    private void run(Runnable task) {
+        context.runOnContext(go -> task.run());
+    }
+
+    /** False for a token that was used before. */
+    boolean isNew(String token) {
+        return used.add(token);
+    }
+
+    /** Takes a client whose token was good; called on the event loop of its socket. */
+    void join(Peer peer) {
+        peer.socket().binaryMessageHandler(message -> run(() -> fromClient(peer, message)));
+        peer.socket().closeHandler(closed -> run(() -> clientLeft(peer)));
+        run(() -> joined(peer));
+    }
+
+    private void joined(Peer peer) {
+        Peer before = client;
+        client = peer;
+        if (before != null) {
+            before.close(Splice.GOING_AWAY, "the client is back");
+        }
+        if (disposed) {
+            peer.close(Splice.NORMAL, "the session is over");
+        } else if (called) {
+            greet();
+        } else {
+            called = true;
+            Thread.startVirtualThread(this::callWorker);
+        }
+    }
+
+    private void callWorker() {
+        try {
+            Peer dialled = call.call();
+            run(() -> streams.carry(this, () -> begin(dialled)));
+        } catch (Exception failure) {
+            if (!(failure instanceof StreamRefused)) {
+                log.atError().setCause(failure).log("a worker could not be called");
+            }
+            String why = String.valueOf(failure.getMessage());
+            run(
+                    () -> {
+                        answered = true;
+                        finish(why);
+                        greet();
+                    });
+        }
+    }
+
+    /** Speaks to the client as soon as there is something to say. */
+    private void greet() {
+        if (client != null && answered) {
+            channel.connected();
+        }
+    }
+
+    private void begin(Peer dialled) {
+        if (disposed) {
+            dialled.close(Splice.GOING_AWAY, "the client has left");
+            streams.ended(this);
+            return;
+        }
+        worker = dialled;
+        answered = true;
+        var beats = new Pulse(dialled, patience.beat());
+        pulse = beats;
+        dialled.run(
+                () -> {
+                    var socket = dialled.socket();
+                    if (socket.isClosed()) {
+                        // It would not tell those who begin to listen now.
+                        run(() -> finish(WORKER_LOST));
+                        return;
+                    }
+                    socket.pongHandler(pong -> beats.heard());
+                    socket.exceptionHandler(failure -> {});
+                    socket.closeHandler(closed -> run(() -> finish(WORKER_LOST)));
+                    socket.binaryMessageHandler(output -> run(() -> output(output)));
+                    socket.textMessageHandler(text -> run(() -> said(StreamControl.decode(text))));
+                });
+        greet();
+    }
+
+    private void fromClient(Peer peer, Buffer message) {
+        if (peer.equals(client)) {
+            channel.received(message.getBytes());
+            flow();
+        }
+    }
+
+    /** Lets the worker speak or wait, by how much the client has still to acknowledge. */
+    private void flow() {
+        Peer speaker = worker;
+        if (speaker == null || !prepared) {
+            return;
+        }
+        long waiting = channel.unacknowledgedBytes();
+        if (paused && waiting <= WINDOW_BYTES / 2) {
+            paused = false;
+            speaker.run(() -> speaker.socket().resume());
+        } else if (!paused && waiting >= WINDOW_BYTES) {
+            paused = true;
+            speaker.run(() -> speaker.socket().pause());
+        }
+    }
+
+    private void output(Buffer message) {
+        heardAt = clock.nanoTime();
+        if (pulse != null) {
+            pulse.heard();
+        }
+        channel.output(message.getBytes(), 1, message.length() - 1);
+        flow();
+    }
+
+    private void said(@Nullable StreamControl control) {
+        switch (control) {
+            case StreamControl.Exit _ -> finish("");
+            case StreamControl.Failure(String why) -> finish(why);
+            case null, default -> {}
+        }
+    }
+
+    /** The client hears why after all that was there for it before. */
+    private void finish(String why) {
+        if (clearAt != 0) {
+            return;
+        }
+        clearAt = clock.nanoTime() + patience.again().toNanos();
+        channel.finish(why);
+        if (worker != null) {
+            worker.close(Splice.NORMAL, "");
+        }
+    }
+
+    private void clientLeft(Peer peer) {
+        if (peer.equals(client)) {
+            client = null;
+            aloneSince = clock.nanoTime();
+            channel.disconnected();
+            if (channel.over()) {
+                dispose();
+            }
+        }
+    }
+
+    private void tick() {
+        channel.tick();
+        long now = clock.nanoTime();
+        Duration wait = called ? patience.again() : patience.first();
+        if (client == null && now - aloneSince > wait.toNanos()) {
+            dispose();
+        } else if (clearAt == 0) {
+            if (now - heardAt > patience.idle().toNanos()) {
+                finish("The session has ended, as nothing was said for a long time.");
+            }
+        } else if (channel.over() || now > clearAt) {
+            // Amazon's plugin leaves when it has read the last word, others wait to be left.
+            clearAt = Math.min(clearAt, now + LAST_WORD_NANOS);
+            if (now >= clearAt) {
+                dispose();
+            }
+        }
+        if (now - beatAt > patience.beat().toNanos()) {
+            beatAt = now;
+            beat();
+        }
+    }
+
+    private void beat() {
+        if (client != null) {
+            client.ping();
+        }
+        if (pulse != null) {
+            boolean waiting = paused;
+            pulse.beat(() -> waiting, () -> run(() -> finish(Pulse.SILENT)));
+        }
+    }
+
+    @Override
+    public void end(String why) {
+        run(() -> finish(why));
+    }
+
+    private void dispose() {
+        if (disposed) {
+            return;
+        }
+        disposed = true;
+        vertx.cancelTimer(timer);
+        if (client != null) {
+            client.close(Splice.NORMAL, "the session is over");
+        }
+        if (worker != null) {
+            worker.close(Splice.GOING_AWAY, "the client has left");
+        }
+        streams.ended(this);
+        gone.run();
+    }
+
+    @Override
+    public void send(byte[] message) {
+        if (client != null) {
+            client.write(open -> open.writeBinaryMessage(Buffer.buffer(message)), () -> {});
+        }
+    }
+
+    @Override
+    public void ready() {
+        prepared = true;
+        flow();
+    }
+
+    @Override
+    public boolean typed(byte[] bytes) {
+        heardAt = clock.nanoTime();
+        if (worker == null || inputBytes > MOST_INPUT_BYTES) {
+            return false;
+        }
+        inputBytes += bytes.length;
+        byte[] message = Channel.STDIN.message(bytes, 0, bytes.length);
+        worker.write(
+                open -> open.writeBinaryMessage(Buffer.buffer(message)),
+                () -> run(() -> inputBytes -= bytes.length));
+        return true;
+    }
+
+    @Override
+    public void resized(int columns, int rows) {
+        if (worker != null) {
+            String size = new StreamControl.Resize(columns, rows).encode();
+            worker.write(open -> open.writeTextMessage(size), () -> {});
+        }
+    }
+
+    @Override
+    public void ended(String reason) {
+        finish(reason);
+    }
+}

@@ -1,0 +1,240 @@
+package io.gantry.control.services.ecs.stream;
+
+import io.gantry.common.time.Clock;
+import io.gantry.control.http.HttpServer;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.services.ecs.api.task.CommandSessions;
+import io.gantry.control.services.ecs.exec.DataChannel;
+import io.gantry.control.services.ecs.stream.SessionTokens.Purpose;
+import io.gantry.control.services.ecs.stream.StreamAsk.Kind;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.ServerException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Where Amazon's plugin for the AWS CLI finds the sessions of ExecuteCommand. A session is held by
+ * the node that began it, whose name is the end of the session's id; other nodes pass on to it.
+ */
+public final class DataChannels implements CommandSessions {
+    private static final String PATH = "/v1/data-channel";
+    private static final Pattern ID = Pattern.compile("ecs-execute-command-[0-9a-f]{17}-(.+)");
+    private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(1);
+    private static final long FIRST_WORD_MILLIS = 10_000;
+    private static final long LAST_WORD_MILLIS = 2_000;
+    private static final int MOST = 1_000;
+
+    private final Vertx vertx;
+    private final Streams streams;
+    private final String node;
+    private final Clock clock;
+    private final Patience patience;
+    private final RandomGenerator random = new SecureRandom();
+    private final SessionTokens tokens;
+    private final Neighbours neighbours;
+    private final Map<String, CommandSession> sessions = new ConcurrentHashMap<>();
+
+    /**
+     * Sessions that are carried as streams of this node.
+     *
+     * @param node the name of this node
+     * @param addresses of the other nodes' APIs by their names, {@code host:port}
+     */
+    public DataChannels(
+            Vertx vertx,
+            Streams streams,
+            Replica replica,
+            Clock clock,
+            String node,
+            Function<String, @Nullable String> addresses) {
+        this(vertx, streams, replica, clock, node, addresses, Patience.USUAL);
+    }
+
+    DataChannels(
+            Vertx vertx,
+            Streams streams,
+            Replica replica,
+            Clock clock,
+            String node,
+            Function<String, @Nullable String> addresses,
+            Patience patience) {
+        this.vertx = vertx;
+        this.streams = streams;
+        this.node = node;
+        this.clock = clock;
+        this.patience = patience;
+        this.tokens = new SessionTokens(replica, clock, random, TOKEN_LIFETIME);
+        this.neighbours = new Neighbours(vertx, addresses);
+    }
+
+    /** What to serve, by path. Tokens stand for signatures here. */
+    public Map<String, HttpServer.Upgrade> upgrades() {
+        return Map.of(PATH, this::fromClient);
+    }
+
+    @Override
+    public Ticket begin(Order order) {
+        if (sessions.size() >= MOST) {
+            throw ServerException.builder()
+                    .statusCode(503)
+                    .message("The node %s has %d sessions already.".formatted(node, MOST))
+                    .build();
+        }
+        byte[] number = new byte[Long.BYTES];
+        random.nextBytes(number);
+        String id = "ecs-execute-command-0" + HexFormat.of().formatHex(number) + '-' + node;
+        var ask =
+                new StreamAsk(
+                        Kind.EXEC,
+                        order.cluster(),
+                        order.task().toString(),
+                        order.container(),
+                        order.words(),
+                        true,
+                        0,
+                        0,
+                        false,
+                        null,
+                        null,
+                        false);
+        sessions.put(
+                id,
+                new CommandSession(
+                        vertx,
+                        streams,
+                        ends -> new DataChannel(id, order.command(), clock, ends),
+                        () -> streams.call(ask, order.client()),
+                        patience,
+                        clock,
+                        () -> sessions.remove(id)));
+        return resume(id);
+    }
+
+    @Override
+    public Ticket resume(String session) {
+        String path =
+                PATH
+                        + "?role=publish_subscribe&session="
+                        + URLEncoder.encode(session, StandardCharsets.UTF_8);
+        return new Ticket(session, path, tokens.make(Purpose.OPEN, session));
+    }
+
+    @Override
+    public void terminate(String session) {
+        CommandSession own = sessions.get(session);
+        String holder = holder(session);
+        if (own != null) {
+            own.end("");
+        } else if (holder != null && !holder.equals(node)) {
+            String token = tokens.make(Purpose.END, session);
+            String word =
+                    JsonMapper.shared().createObjectNode().put("TokenValue", token).toString();
+            neighbours
+                    .open(holder, resume(session).path())
+                    .onSuccess(
+                            socket -> socket.writeTextMessage(word).onComplete(_ -> socket.close()))
+                    .onFailure(gone -> {});
+        }
+    }
+
+    private static @Nullable String holder(String session) {
+        Matcher id = ID.matcher(session);
+        return id.matches() ? id.group(1) : null;
+    }
+
+    private void fromClient(HttpServerRequest request) {
+        String given = request.getParam("session");
+        String session = given == null ? "" : given;
+        String holder = holder(session);
+        if (holder == null || holder.equals(node)) {
+            upgrade(request, client -> listen(session, client));
+            return;
+        }
+        neighbours
+                .open(holder, request.uri())
+                .onSuccess(
+                        socket -> {
+                            socket.pause();
+                            var other = new Peer(socket, vertx.getOrCreateContext());
+                            upgrade(request, client -> streams.splice(other, client));
+                        })
+                .onFailure(
+                        gone ->
+                                upgrade(
+                                        request,
+                                        client ->
+                                                close(
+                                                        session,
+                                                        client,
+                                                        "The node %s, which has the session, cannot be reached."
+                                                                .formatted(holder))));
+    }
+
+    private void upgrade(HttpServerRequest request, Consumer<Peer> opened) {
+        Peer.upgrade(vertx, request, opened, left -> {});
+    }
+
+    /** The first thing that a client says is its token. */
+    private void listen(String session, Peer client) {
+        long late =
+                vertx.setTimer(
+                        FIRST_WORD_MILLIS,
+                        _ -> close(session, client, "The client has not said what it wants."));
+        client.socket().exceptionHandler(failure -> {});
+        client.socket().closeHandler(closed -> vertx.cancelTimer(late));
+        client.socket()
+                .textMessageHandler(
+                        word -> {
+                            if (vertx.cancelTimer(late)) {
+                                admit(session, client, token(word));
+                            }
+                        });
+        client.socket().resume();
+    }
+
+    private static String token(String word) {
+        try {
+            return JsonMapper.shared().readTree(word).path("TokenValue").asString("");
+        } catch (JacksonException malformed) {
+            return "";
+        }
+    }
+
+    private void admit(String id, Peer client, String token) {
+        CommandSession session = sessions.get(id);
+        Purpose purpose = tokens.check(token, id);
+        if (purpose == null || (session != null && !session.isNew(token))) {
+            close(id, client, "The token is not valid, or not any more.");
+        } else if (session == null) {
+            close(id, client, "The session has ended.");
+        } else if (purpose == Purpose.END) {
+            session.end("");
+        } else {
+            session.join(client);
+        }
+    }
+
+    private void close(String session, Peer client, String why) {
+        client.write(
+                open ->
+                        open.writeBinaryMessage(
+                                Buffer.buffer(DataChannel.lastWord(session, why, clock))),
+                () -> vertx.setTimer(LAST_WORD_MILLIS, read -> client.close(Splice.NORMAL, why)));
+        client.run(client.socket()::resume);
+    }
+}

@@ -1,0 +1,50 @@
+package io.gantry.control.services.ecs.stream;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.WebSocket;
+import io.vertx.core.http.WebSocketClient;
+import io.vertx.core.http.WebSocketClientOptions;
+import io.vertx.core.http.WebSocketConnectOptions;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Sockets of other nodes' APIs. */
+final class Neighbours {
+    private static final int MOST = 1_000;
+    private static final int CONNECT_LIMIT_MILLIS = 3_000;
+    private static final int LARGEST_MESSAGE_BYTES = 4 << 20;
+
+    private final WebSocketClient sockets;
+    private final Function<String, @Nullable String> addresses;
+
+    /**
+     * Connects to nothing yet.
+     *
+     * @param addresses by the names of nodes, {@code host:port}
+     */
+    Neighbours(Vertx vertx, Function<String, @Nullable String> addresses) {
+        this.addresses = addresses;
+        sockets =
+                vertx.createWebSocketClient(
+                        new WebSocketClientOptions()
+                                .setMaxConnections(MOST)
+                                .setConnectTimeout(CONNECT_LIMIT_MILLIS)
+                                .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
+                                .setMaxFrameSize(LARGEST_MESSAGE_BYTES));
+    }
+
+    /** Opens what a node serves at that path, with its query. */
+    Future<WebSocket> open(String node, String path) {
+        String address = addresses.apply(node);
+        int colon = address == null ? -1 : address.lastIndexOf(':');
+        if (address == null || colon < 0) {
+            return Future.failedFuture("There is no node " + node);
+        }
+        return sockets.connect(
+                new WebSocketConnectOptions()
+                        .setHost(address.substring(0, colon))
+                        .setPort(Integer.parseInt(address.substring(colon + 1)))
+                        .setURI(path));
+    }
+}

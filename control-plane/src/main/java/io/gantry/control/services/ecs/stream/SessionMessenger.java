@@ -1,0 +1,37 @@
+package io.gantry.control.services.ecs.stream;
+
+import io.gantry.common.acs.AcsCodec;
+import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
+import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.live.LiveStore;
+import io.gantry.control.kernel.live.LiveStore.Notice;
+import io.gantry.control.services.ecs.agent.Sessions;
+
+/** {@link Messenger} by this node's own session, or by a notice to the other nodes. */
+public final class SessionMessenger implements Messenger {
+    private final Sessions sessions;
+    private final LiveStore live;
+
+    /** Begins to pass on what other nodes have for workers that are connected here. */
+    public SessionMessenger(Sessions sessions, LiveStore live) {
+        this.sessions = sessions;
+        this.live = live;
+        live.subscribe(this::passOn);
+    }
+
+    private void passOn(Notice notice) {
+        AcsMessage message = AcsCodec.decode(notice.frame());
+        WorkerId worker = WorkerId.find(notice.worker());
+        if (message != null && worker != null) {
+            // Every node hears of it, and all but one have nobody to tell.
+            var _ = sessions.tell(worker, message);
+        }
+    }
+
+    @Override
+    public boolean tell(WorkerId worker, GantryStreamMessage message) {
+        return sessions.tell(worker, message).join()
+                || live.publish(new Notice(worker.toString(), AcsCodec.encode(message)));
+    }
+}

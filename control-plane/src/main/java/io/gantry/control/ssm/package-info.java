@@ -1,9 +1,0 @@
-/**
- * The protocol of Session Manager, as Amazon's plugin for the AWS CLI speaks it: numbered binary
- * messages that are acknowledged and, if need be, sent again. Here is the agent's end of it, as a
- * step machine without sockets or threads. Start with {@link io.gantry.control.ssm.DataChannel}.
- */
-@NullMarked
-package io.gantry.control.ssm;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package io.gantry.control.stream;
-
-/** What is open between an operator and a container. */
-interface Carried {
-
-    /** Ends it from here, and says why. */
-    void end(String why);
-}

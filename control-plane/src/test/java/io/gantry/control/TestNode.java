@@ -1,0 +1,144 @@
+package io.gantry.control;
+
+import io.gantry.common.model.IdSource;
+import io.gantry.common.time.VirtualTime;
+import io.gantry.common.time.Waiting;
+import io.gantry.common.wire.Authentication;
+import io.gantry.common.wire.Dispatcher;
+import io.gantry.common.wire.MemoryHttpClient;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.kernel.live.LocalLiveStore;
+import io.gantry.control.kernel.log.LocalLog;
+import io.gantry.control.kernel.raft.Release;
+import io.gantry.control.kernel.raft.ReplicatedState;
+import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.ecs.api.common.Endpoints;
+import io.gantry.control.services.ecs.controller.HookTargets;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.regions.Region;
+
+/**
+ * One leading node with all services, in this process and in virtual time. Real SDK clients call it
+ * through the wire codec.
+ */
+public final class TestNode {
+    public static final String ACCOUNT = "123456789012";
+    public static final String REGION = "us-east-1";
+
+    public final VirtualTime time = new VirtualTime();
+    public final LocalLog log;
+    public final NodeContext context;
+    public final NodeLogic logic;
+    public final Dispatcher dispatcher;
+
+    /** A new installation at the latest feature level. */
+    public TestNode() {
+        this(State.EMPTY);
+    }
+
+    /** A node that continues from a state. */
+    public TestNode(State state) {
+        log = new LocalLog(time, state);
+        var random = new Random(1 + state.sequence());
+        context =
+                new NodeContext(
+                        "n1",
+                        log,
+                        log,
+                        new LocalLiveStore(),
+                        time,
+                        new IdSource(time, random),
+                        random,
+                        new NodeContext.Loops(time, time, time),
+                        Waiting.BLOCKING);
+        var identity =
+                new InstallationIdentity(
+                        REGION, ACCOUNT, new InstallationIdentity.AccessKey("AKIA", "secret"));
+        var ecs =
+                new EcsModule.Settings(
+                        new FixedEndpoints(),
+                        (_, _) -> new CompletableFuture<>(),
+                        new HookTargets(Map.of()));
+        logic =
+                NodeLogic.start(
+                        context,
+                        time,
+                        () -> CompletableFuture.completedFuture(Release.OWN.level()),
+                        new NodeLogic.Choices(() -> identity, Policy.DEFAULT, ecs));
+        dispatcher =
+                new Dispatcher(
+                        Authentication.none(), Modules.apis(logic.modules()), (_, _, _) -> {});
+        time.advance(Duration.ofMillis(1));
+    }
+
+    private record FixedEndpoints() implements Endpoints {
+        @Override
+        public String agents() {
+            return "http://node/acs/";
+        }
+
+        @Override
+        public String telemetry() {
+            return "http://node/tcs/";
+        }
+    }
+
+    /** A client of the home account and region. */
+    public <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(B builder) {
+        return client(builder, REGION, ACCOUNT);
+    }
+
+    /** A client of any account and region. It does not retry. */
+    public <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(
+            B builder, String region, String account) {
+        return builder.region(Region.of(region))
+                .endpointOverride(URI.create("http://localhost"))
+                .credentialsProvider(
+                        StaticCredentialsProvider.create(
+                                AwsBasicCredentials.create(account, "secret")))
+                .overrideConfiguration(o -> o.retryStrategy(AwsRetryStrategy.doNotRetry()))
+                .httpClient(new MemoryHttpClient(dispatcher))
+                .build();
+    }
+
+    public Reply submit(Command command) {
+        return log.submit(command).join().reply();
+    }
+
+    /** The bytes of a snapshot of the current state. */
+    public byte[] snapshot() throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        SnapshotImage.beginningWith(log.state()).writeTo(bytes);
+        return bytes.toByteArray();
+    }
+
+    /** Another node, restored from a snapshot of this one. */
+    public TestNode restored() throws IOException {
+        var copy = new ReplicatedState(Release.OWN);
+        Path file = Files.write(Files.createTempFile("gantry", ".snapshot"), snapshot());
+        try (var channel = Files.newByteChannel(file, StandardOpenOption.DELETE_ON_CLOSE)) {
+            copy.restore("snapshot", channel);
+        }
+        return new TestNode(copy.state());
+    }
+}

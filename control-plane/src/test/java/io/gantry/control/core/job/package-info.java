@@ -1,4 +1,0 @@
-@NullMarked
-package io.gantry.control.core.job;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.gantry.control.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.gantry.control.core.rollout;
-
-import org.jspecify.annotations.NullMarked;

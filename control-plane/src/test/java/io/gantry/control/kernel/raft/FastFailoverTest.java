@@ -1,0 +1,105 @@
+package io.gantry.control.kernel.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.control.kernel.raft.RaftConfig.Limits;
+import io.gantry.control.kernel.raft.RaftConfig.Timing;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@Execution(ExecutionMode.CONCURRENT)
+class FastFailoverTest {
+    private static final Duration LONG_SILENCE = Duration.ofSeconds(60);
+
+    @TempDir private Path directory;
+
+    private static RaftConfig patient(RaftConfig config) {
+        var timing =
+                new Timing(LONG_SILENCE, LONG_SILENCE.plusSeconds(1), config.timing().submit());
+        return new RaftConfig(
+                config.id(),
+                config.peers(),
+                config.bindHost(),
+                config.dataDirectory(),
+                timing,
+                config.limits(),
+                config.clock());
+    }
+
+    @Test
+    void nobodyWaitsForALeaderThatHasEnded() throws Exception {
+        try (var nodes = new Nodes(directory, 3, Limits.USUAL)) {
+            nodes.start(1);
+            nodes.start(2, patient(nodes.config(2)));
+            nodes.start(3, patient(nodes.config(3)));
+            assertThat(nodes.leader()).isEqualTo(1);
+            Awaiting.until(
+                    "the others know it",
+                    () -> nodes.running().stream().allMatch(n -> n.role().leader().equals("n1")));
+            nodes.crash(1);
+            assertThat(nodes.leader()).isNotEqualTo(1);
+        }
+    }
+
+    @Test
+    void aNodeAloneDeposesNobody() {
+        assertThat(heir("1 2 3", "2:5.9!", "3:5.9")).isNull();
+        assertThat(heir("1 2 3", "2:5.9!")).isNull();
+        assertThat(heir("1 2 3 4 5", "2:5.9!", "3:5.9!", "4:5.9")).isNull();
+    }
+
+    @Test
+    void whoeverHasMostOfTheLogSucceeds() {
+        assertThat(heir("1 2 3", "2:5.8!", "3:5.9!")).isEqualTo("3");
+        assertThat(heir("1 2 3", "2:6.1!", "3:5.9!")).isEqualTo("2");
+        assertThat(heir("1 2 3 4 5", "2:5.7!", "3:5.9", "4:5.8!", "5:5.1!")).isEqualTo("4");
+    }
+
+    @Test
+    void ofEqualsOnlyOneStands() {
+        assertThat(heir("1 2 3", "2:5.9!", "3:5.9!")).isEqualTo("2");
+    }
+
+    /** Answers are {@code id:term.index}, with a mark from those who found the port deserted. */
+    private static @Nullable String heir(String members, String... answers) {
+        var standings = new HashMap<RaftPeerId, PeerStatus>();
+        for (String answer : answers) {
+            String[] parts = answer.split("[:.!]", -1);
+            standings.put(
+                    RaftPeerId.valueOf(parts[0]),
+                    new PeerStatus(
+                            "FOLLOWER",
+                            6,
+                            0,
+                            0,
+                            Long.parseLong(parts[1]),
+                            Long.parseLong(parts[2]),
+                            -1,
+                            List.of(),
+                            false,
+                            answer.endsWith("!")));
+        }
+        RaftPeerId heir = FastFailover.heir(members(members), Map.copyOf(standings));
+        return heir == null ? null : heir.toString();
+    }
+
+    private static Members members(String ids) {
+        return new Members(
+                3,
+                Stream.of(ids.split(" "))
+                        .map(id -> RaftPeer.newBuilder().setId(id).setAddress("a:1").build())
+                        .toList(),
+                List.of());
+    }
+}

@@ -1,0 +1,32 @@
+package io.gantry.control.services.ecs.agent;
+
+import io.gantry.common.acs.AcsTask;
+import io.gantry.common.check.Check;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Task;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** What agents are told of tasks, for tests of where it comes from. */
+public final class Told {
+
+    private Told() {}
+
+    /** The order to run a task, but for the secrets in it. */
+    public static AcsTask of(ClusterState state, Task task) {
+        InstallationIdentity realm = Check.present(state.realm(), "realm");
+        var row = Check.present(state.taskDefinitions().get(task.taskDefinition()), task);
+        TaskRoles roles = TaskRoles.of(realm, task, row, Instant.EPOCH);
+        return new Payloads(realm)
+                .run(task, LogDefaults.of(state, realm, row), state.imageDigests(task))
+                .withCredentials(named(roles.application()), named(roles.execution()));
+    }
+
+    private static AcsTask.@Nullable RoleCredentials named(
+            AcsTask.@Nullable RoleCredentials issued) {
+        return issued == null
+                ? null
+                : new AcsTask.RoleCredentials("", issued.roleArn(), null, null, null, null, null);
+    }
+}

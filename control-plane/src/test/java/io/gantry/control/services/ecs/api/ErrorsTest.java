@@ -1,0 +1,147 @@
+package io.gantry.control.services.ecs.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.HttpReply;
+import io.gantry.common.wire.Identity;
+import io.gantry.control.services.ecs.api.Story.Call;
+import io.gantry.control.services.ecs.api.Story.Chapter;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.AccessDeniedException;
+import software.amazon.awssdk.services.ecs.model.ClientException;
+import software.amazon.awssdk.services.ecs.model.ClusterNotFoundException;
+import software.amazon.awssdk.services.ecs.model.EcsException;
+import software.amazon.awssdk.services.ecs.model.InvalidParameterException;
+import software.amazon.awssdk.services.ecs.model.ServerException;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Every error that the model documents for an operation is met, or cannot happen here. */
+class ErrorsTest {
+
+    /** Seen for all operations alike: here, and for invalid requests in {@link BreachesTest}. */
+    private static final Set<Class<?>> COMMON =
+            Set.of(
+                    AccessDeniedException.class,
+                    ServerException.class,
+                    ClusterNotFoundException.class,
+                    ClientException.class,
+                    InvalidParameterException.class);
+
+    /** Their answer is the same whatever the state is. */
+    private static final Set<String> STATELESS =
+            Set.of(
+                    "DiscoverPollEndpoint",
+                    "ListServicesByNamespace",
+                    "SubmitAttachmentStateChanges");
+
+    private static Set<String> operations() {
+        return new TreeSet<>(new Office().api.api().operations());
+    }
+
+    /** One valid request of each operation. */
+    static Stream<Chapter> requests() {
+        return operations().stream()
+                .map(
+                        operation ->
+                                Story.chapters().stream()
+                                        .filter(each -> each.operation().equals(operation))
+                                        .findFirst()
+                                        .orElseThrow());
+    }
+
+    /** The errors that the SDK's client declares, which come from the model. */
+    private static Stream<Class<?>> documented(String operation) {
+        String name = operation.substring(0, 1).toLowerCase(Locale.ROOT) + operation.substring(1);
+        return Arrays.stream(EcsClient.class.getMethods())
+                .filter(method -> method.getName().equals(name))
+                .flatMap(method -> Arrays.stream(method.getExceptionTypes()))
+                .filter(type -> EcsException.class.isAssignableFrom(type))
+                .filter(type -> type != EcsException.class);
+    }
+
+    @Test
+    void theSdkTellsWhichErrorsThereAre() {
+        assertThat(documented("CreateCluster"))
+                .contains(InvalidParameterException.class, ServerException.class);
+    }
+
+    /** {@code mistakes.json} makes it happen, or {@code errors.txt} says who does or why not. */
+    @Test
+    void eachDocumentedErrorOfItsOwnIsMet() {
+        Set<String> met =
+                Stream.concat(Story.chapters().stream(), Story.mistakes().stream())
+                        .map(each -> each.operation() + '.' + each.error())
+                        .collect(Collectors.toSet());
+        var notes = new Notes("errors.txt");
+        var missing = new TreeSet<String>();
+        for (String operation : operations()) {
+            documented(operation)
+                    .filter(type -> !COMMON.contains(type))
+                    .map(Class::getSimpleName)
+                    .filter(type -> !met.contains(operation + '.' + type))
+                    .filter(type -> notes.of(operation + '.' + type) == null)
+                    .filter(type -> notes.of(type) == null)
+                    .forEach(type -> missing.add(operation + '.' + type));
+        }
+        assertThat(missing).isEmpty();
+        assertThat(notes.unused()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("requests")
+    void withoutQuorumTheServerIsToBlame(Chapter chapter) {
+        if (STATELESS.contains(chapter.operation())) {
+            return;
+        }
+        Office office = chapter.office();
+        office.log.setAvailable(false);
+        HttpReply reply = Story.send(office, chapter.call());
+        assertThat(reply.status()).isEqualTo(503);
+        assertThat(Story.text(reply)).contains("ServerException");
+    }
+
+    @ParameterizedTest
+    @MethodSource("requests")
+    void anUnknownClusterIsNamedAsSuch(Chapter chapter) {
+        boolean known =
+                documented(chapter.operation()).anyMatch(ClusterNotFoundException.class::equals);
+        String request = chapter.call().request().toString();
+        String other = request.replaceAll("([\"/])demo([\"/])", "$1nowhere$2");
+        if (!known || other.equals(request) || chapter.operation().startsWith("Submit")) {
+            return;
+        }
+        var call = new Call(chapter.operation(), (ObjectNode) Story.JSON.readTree(other));
+        HttpReply reply = Story.send(chapter.office(), call);
+        assertThat(Story.text(reply))
+                .as(other)
+                .containsAnyOf("ClusterNotFoundException", "\"reason\":\"MISSING\"");
+    }
+
+    @ParameterizedTest
+    @MethodSource("requests")
+    void tasksMayDoNothingWithTheirRoles(Chapter chapter) {
+        if (chapter.operation().endsWith("TaskProtection")) {
+            return;
+        }
+        String task = Office.ARN + "task/demo/" + "0a".repeat(16);
+        var role = new AssumedRole("arn:aws:iam::123456789012:role/app", task, true);
+        var caller = new Identity("ASIA", "us-east-1", "ecs", role);
+        var rules = new TaskRoleRules(chapter.office().log);
+        SdkPojo request = Story.model(chapter.call());
+        assertThatThrownBy(() -> rules.check(caller, "ecs", chapter.operation(), request))
+                .isInstanceOf(AccessDeniedException.class)
+                .hasMessageContaining("ecs:" + chapter.operation());
+    }
+}

@@ -1,0 +1,161 @@
+package io.gantry.control.services.ecs.api;
+
+import io.gantry.control.services.ecs.api.Story.Chapter;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.EcsRequest;
+import software.amazon.awssdk.services.ecs.model.EcsResponse;
+
+/** What becomes of each member of each request, found out by sending requests that differ in it. */
+final class MemberTable {
+    private static final String HEAD =
+            """
+            # What is done with each member of each request
+
+            Nothing that a request says is ignored without a word. This table is made by a test that sends each operation with and without
+            each member, and looks at what has come of it: see `MembersTest`. A member that is not listed is treated as the one around it.
+            """;
+
+    private static final Trial.Outcome REFUSED = new Trial.Outcome(Trial.Kind.REFUSED, "");
+
+    private final Map<String, Map<MemberPath, Trial.Outcome>> found = new TreeMap<>();
+    private final List<String> complaints = new ArrayList<>();
+    private final Notes notes = new Notes("members.txt");
+
+    void fill() {
+        for (String operation : new TreeSet<>(new Office().api.api().operations())) {
+            List<Chapter> chapters =
+                    Story.chapters().stream()
+                            .filter(each -> each.operation().equals(operation))
+                            .toList();
+            if (chapters.isEmpty()) {
+                complaints.add(operation + " has no request in requests.json");
+            } else {
+                found.put(operation, outcomes(operation, new Trial(chapters)));
+            }
+        }
+        notServed().stream()
+                .filter(operation -> !operation.contains("Gateway"))
+                .forEach(operation -> complaints.add(operation + " is not served, but no gateway"));
+        notes.unused().forEach(key -> complaints.add(key + " needs no line in members.txt"));
+    }
+
+    private Map<MemberPath, Trial.Outcome> outcomes(String operation, Trial trial) {
+        var outcomes = new LinkedHashMap<MemberPath, Trial.Outcome>();
+        for (MemberPath path : MemberPath.of(operation)) {
+            MemberPath parent = path.parent();
+            Trial.Outcome above = parent == null ? null : outcomes.get(parent);
+            boolean refused =
+                    parent != null
+                            && above != null
+                            && above.kind() == Trial.Kind.REFUSED
+                            && trial.lacks(parent);
+            Trial.Outcome outcome = refused ? REFUSED : trial.of(path);
+            outcomes.put(path, outcome);
+            String complaint = complaint(path, outcome);
+            if (complaint != null) {
+                complaints.add(operation + ": " + path + " [" + path.key() + "] " + complaint);
+            }
+        }
+        return outcomes;
+    }
+
+    private @Nullable String complaint(MemberPath path, Trial.Outcome outcome) {
+        return switch (outcome.kind()) {
+            case ACTS -> null;
+            case REFUSED -> {
+                notes.of(path.key());
+                yield null;
+            }
+            case KEPT, IGNORED ->
+                    notes.of(path.key()) == null
+                            ? "is " + (outcome.kind() == Trial.Kind.KEPT ? "only shown" : "ignored")
+                            : null;
+            case UNKNOWN ->
+                    "is in no request of requests.json, and not refused by name: "
+                            + outcome.detail();
+        };
+    }
+
+    List<String> complaints() {
+        return complaints;
+    }
+
+    /** The table as it is in the documentation. */
+    String text() {
+        var text = new StringBuilder(HEAD);
+        text.append("\nNot served, as there is no load balancer that a gateway would need: ")
+                .append(String.join(", ", notServed()))
+                .append(". Their answer is the error `UnknownOperationException`.\n");
+        found.forEach(
+                (operation, outcomes) -> {
+                    text.append("\n## ").append(operation).append("\n\n| members | |\n|---|---|\n");
+                    rows(outcomes)
+                            .forEach(
+                                    (words, members) ->
+                                            text.append("| ")
+                                                    .append(String.join(", ", members))
+                                                    .append(" | ")
+                                                    .append(words)
+                                                    .append(" |\n"));
+                });
+        return text.toString();
+    }
+
+    /** What the SDK's client can ask and nobody answers. */
+    static Set<String> notServed() {
+        var others = new TreeSet<String>();
+        for (Method method : EcsClient.class.getMethods()) {
+            Class<?>[] parameters = method.getParameterTypes();
+            if (parameters.length == 1
+                    && EcsRequest.class.isAssignableFrom(parameters[0])
+                    && EcsResponse.class.isAssignableFrom(method.getReturnType())) {
+                others.add(parameters[0].getSimpleName().replaceAll("Request$", ""));
+            }
+        }
+        others.removeAll(new Office().api.api().operations());
+        return others;
+    }
+
+    /**
+     * Members by what is said of them; those that are treated as the one around them are left out.
+     */
+    private Map<String, List<String>> rows(Map<MemberPath, Trial.Outcome> outcomes) {
+        var rows = new LinkedHashMap<String, List<String>>();
+        outcomes.forEach(
+                (path, outcome) -> {
+                    MemberPath parent = path.parent();
+                    Trial.Outcome above = parent == null ? null : outcomes.get(parent);
+                    String words = words(path, outcome);
+                    if (parent == null || above == null || !words(parent, above).equals(words)) {
+                        rows.computeIfAbsent(words, _ -> new ArrayList<>()).add("`" + path + "`");
+                    }
+                });
+        return rows;
+    }
+
+    private String words(MemberPath path, Trial.Outcome outcome) {
+        Notes.Note note = outcome.kind() == Trial.Kind.ACTS ? null : notes.of(path.key());
+        if (outcome.kind() == Trial.Kind.REFUSED
+                && note != null
+                && note.words().startsWith("refused")) {
+            return note.words();
+        }
+        String words =
+                switch (outcome.kind()) {
+                    case ACTS -> "acted on";
+                    case REFUSED -> "refused";
+                    case KEPT, IGNORED, UNKNOWN -> note == null ? "?" : note.words();
+                };
+        String separator = outcome.kind() == Trial.Kind.REFUSED ? " " : "; ";
+        return outcome.detail().isEmpty() ? words : words + separator + outcome.detail();
+    }
+}

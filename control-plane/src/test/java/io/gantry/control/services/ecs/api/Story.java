@@ -1,0 +1,166 @@
+package io.gantry.control.services.ecs.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.time.VirtualTime;
+import io.gantry.common.wire.HttpReply;
+import io.gantry.common.wire.Json;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import software.amazon.awssdk.core.SdkPojo;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Valid requests that use every member that is supported, in an order in which all can be served:
+ * {@code requests.json}. Each element is an operation with its parameters; {@code as} names the
+ * answer, which later requests quote by {@code $name.member.0}; {@code then} is what shows what has
+ * come of it; {@code error} is what it is refused with.
+ */
+final class Story {
+    static final JsonMapper JSON = JsonMapper.shared();
+    private static final Story STORY = new Story();
+    private static final List<Chapter> CHAPTERS = STORY.tell("requests.json");
+    private static final List<Chapter> MISTAKES = STORY.tell("mistakes.json");
+
+    private final Office office = new Office();
+    private final Map<String, JsonNode> answers = new HashMap<>();
+
+    /** An operation with its parameters. */
+    record Call(String operation, ObjectNode request) {}
+
+    /** A request, and the installation as it was before it. */
+    record Chapter(
+            Call call,
+            List<Call> then,
+            ClusterState before,
+            long millis,
+            String answer,
+            String error) {
+        String operation() {
+            return call.operation();
+        }
+
+        /** An installation of its own in which the request comes next. */
+        Office office() {
+            return new Office(new VirtualTime(millis), before);
+        }
+
+        @Override
+        public String toString() {
+            return call.operation() + ' ' + call.request();
+        }
+    }
+
+    private Story() {}
+
+    static List<Chapter> chapters() {
+        return CHAPTERS;
+    }
+
+    /** What comes after them: requests that ECS has an error of its own for. */
+    static List<Chapter> mistakes() {
+        return MISTAKES;
+    }
+
+    private List<Chapter> tell(String resource) {
+        var chapters = new ArrayList<Chapter>();
+        for (JsonNode each : resource(resource)) {
+            Call call = call((ObjectNode) each);
+            ClusterState before = office.log.ecs();
+            long millis = office.time.nowMillis();
+            HttpReply reply = send(office, call);
+            String answer = text(reply);
+            String error = each.path("error").asString("");
+            assertThat(reply.status())
+                    .as("%s: %s", call, answer)
+                    .isEqualTo(error.isEmpty() ? 200 : 400);
+            assertThat(answer).contains(error);
+            JsonNode read = JSON.readTree(answer);
+            answers.put(call.operation(), read);
+            answers.put(each.path("as").asString(""), read);
+            chapters.add(new Chapter(call, then(each), before, millis, answer, error));
+            Life.of(office, 3);
+        }
+        return List.copyOf(chapters);
+    }
+
+    static JsonNode resource(String name) {
+        try (InputStream in = Check.present(Story.class.getResourceAsStream(name), name)) {
+            return JSON.readTree(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    static HttpReply send(Office office, Call call) {
+        return office.send(
+                call.operation(), call.request().toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** A request as the SDK's class for it. */
+    static SdkPojo model(Call call) {
+        Class<?> type = MemberPath.request(call.operation()).type();
+        try (JsonParser in =
+                new JsonFactory()
+                        .createParser(ObjectReadContext.empty(), call.request().toString())) {
+            in.nextToken();
+            return (SdkPojo) Json.read(in, type.asSubclass(SdkPojo.class));
+        }
+    }
+
+    static String text(HttpReply reply) {
+        return new String(reply.body(), StandardCharsets.UTF_8);
+    }
+
+    private List<Call> then(JsonNode chapter) {
+        var calls = new ArrayList<Call>();
+        chapter.path("then").forEach(each -> calls.add(call((ObjectNode) each)));
+        return calls;
+    }
+
+    private Call call(ObjectNode chapter) {
+        var first = chapter.properties().iterator().next();
+        return new Call(first.getKey(), (ObjectNode) resolved(first.getValue()));
+    }
+
+    private JsonNode resolved(JsonNode given) {
+        if (given.isString() && given.asString().startsWith("$")) {
+            return quoted(given.asString());
+        }
+        if (given.isArray()) {
+            var list = JSON.createArrayNode();
+            given.forEach(each -> list.add(resolved(each)));
+            return list;
+        }
+        if (given.isObject()) {
+            var object = JSON.createObjectNode();
+            given.properties()
+                    .forEach(each -> object.set(each.getKey(), resolved(each.getValue())));
+            return object;
+        }
+        return given;
+    }
+
+    private JsonNode quoted(String reference) {
+        List<String> steps = List.of(reference.substring(1).split("\\."));
+        JsonNode node = Check.present(answers.get(steps.getFirst()), reference);
+        for (String step : steps.subList(1, steps.size())) {
+            node = step.matches("\\d+") ? node.path(Integer.parseInt(step)) : node.path(step);
+        }
+        assertThat(node.isMissingNode()).as("%s in %s", reference, answers.keySet()).isFalse();
+        return node;
+    }
+}

@@ -1,0 +1,20 @@
+package io.gantry.control.services.ecs.controller;
+
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.Changes;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.core.transition.DirtyKeys;
+import java.util.function.Supplier;
+
+/** Tells what a log applies to the loop of whoever leads. */
+record Notices(Supplier<ServiceLoop> leader) implements Replica.Listener {
+    @Override
+    public void applied(State state, Changes changes) {
+        leader.get().touched(DirtyKeys.of(changes));
+    }
+
+    @Override
+    public void restored(State state) {
+        leader.get().touchedAll();
+    }
+}

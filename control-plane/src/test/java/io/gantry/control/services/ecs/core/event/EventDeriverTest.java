@@ -1,0 +1,152 @@
+package io.gantry.control.services.ecs.core.event;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.model.TaskId;
+import io.gantry.common.model.WorkerId;
+import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.command.TaskCommand;
+import io.gantry.control.services.ecs.core.event.Happening.DeploymentMoved;
+import io.gantry.control.services.ecs.core.event.Happening.ServiceActed;
+import io.gantry.control.services.ecs.core.event.Happening.TaskChanged;
+import io.gantry.control.services.ecs.core.event.Happening.WorkerChanged;
+import io.gantry.control.services.ecs.core.reconcile.Reconciler;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class EventDeriverTest {
+    private final Lab lab = new Lab(5);
+    private final TaskDefinitionKey web = lab.definition("web", Lab.SMALL);
+    private ClusterState told = lab.state();
+
+    /** What has happened since the question before. */
+    private List<String> news() {
+        List<Happening> found = EventDeriver.between(told, lab.state());
+        told = lab.state();
+        return found.stream().map(EventDeriverTest::text).toList();
+    }
+
+    private static String text(Happening happening) {
+        return switch (happening) {
+            case TaskChanged(var task) -> "task %d %s".formatted(task.version(), task.last());
+            case WorkerChanged(var worker) -> "machine %d".formatted(worker.version());
+            case DeploymentMoved(var _, var deployment) ->
+                    deployment.rollout()
+                            + ": "
+                            + Objects.toString(deployment.rolloutReason())
+                                    .replaceAll("\\d{19}", "N");
+            case ServiceActed acted ->
+                    acted.action()
+                            + (acted.reason() == null ? "" : ": " + acted.reason())
+                            + (acted.tasks().isEmpty() ? "" : " of " + acted.tasks().size());
+        };
+    }
+
+    /** One plan and one report of each task that it concerns, a command each. */
+    private List<String> work(Status end) {
+        var news = new ArrayList<String>();
+        var plan = Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random);
+        if (plan != null) {
+            lab.apply(plan);
+            news.addAll(news());
+        }
+        List<Task> waiting =
+                lab.state()
+                        .aliveOf(Lab.WEB)
+                        .filter(task -> !task.wanted() || task.last() == Status.PENDING)
+                        .toList();
+        for (Task task : waiting) {
+            lab.observe(task.id(), task.wanted() ? end : Status.STOPPED, null);
+            news.addAll(news());
+        }
+        return news;
+    }
+
+    @Test
+    void eachChangeOfATaskIsToldOnce() {
+        WorkerId machine = lab.worker(1024, 1024, Map.of());
+        assertThat(news()).containsExactly("machine 2");
+        TaskId task = lab.started(lab.apply(lab.run(web, machine, null)));
+        assertThat(news()).containsExactly("task 1 PENDING", "machine 3");
+        lab.observe(task, Status.RUNNING, null);
+        assertThat(news()).containsExactly("task 2 RUNNING");
+        lab.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
+        assertThat(news()).containsExactly("task 3 RUNNING");
+        lab.observe(task, Status.STOPPED, 0);
+        assertThat(news()).containsExactly("task 4 STOPPED", "machine 4");
+        lab.observe(task, Status.STOPPED, 0);
+        lab.pass(Duration.ofSeconds(1));
+        assertThat(news()).as("nothing has changed").isEmpty();
+        lab.pass(Duration.ofDays(2));
+        assertThat(lab.state().tasks().size()).isZero();
+        assertThat(news()).as("that it is forgotten is no event").isEmpty();
+    }
+
+    @Test
+    void aServiceTellsWhatItsDiarySays() {
+        lab.createService(web, 1, 100, 200);
+        assertThat(news()).containsExactly("IN_PROGRESS: ECS deployment ecs-svc/N in progress.");
+        lab.worker(128, 4096, Map.of());
+        news();
+        assertThat(work(Status.RUNNING))
+                .containsExactly("SERVICE_TASK_PLACEMENT_FAILURE: RESOURCE:CPU");
+        lab.worker(4096, 4096, Map.of());
+        news();
+        assertThat(work(Status.RUNNING))
+                .containsExactly("task 1 PENDING", "machine 3", "task 2 RUNNING");
+        lab.pass(Duration.ofSeconds(40));
+        assertThat(news())
+                .containsExactly(
+                        "COMPLETED: ECS deployment ecs-svc/N completed.", "SERVICE_STEADY_STATE");
+        lab.updateService(web, 0, false);
+        news();
+        assertThat(work(Status.RUNNING))
+                .containsExactly(
+                        "task 3 RUNNING",
+                        "TASKS_STOPPED of 1",
+                        "task 4 STOPPED",
+                        "machine 4",
+                        "SERVICE_STEADY_STATE");
+    }
+
+    @Test
+    void aDeploymentThatFailsIsToldEvenIfNothingIsLeftOfIt() {
+        lab.worker(4096, 4096, Map.of());
+        lab.createService(
+                web, 1, d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(true)));
+        work(Status.RUNNING);
+        lab.pass(Duration.ofSeconds(40));
+        news();
+        lab.updateService(lab.definition("web", Lab.SMALL), 1, true);
+        var news = new ArrayList<String>();
+        for (int i = 0; i < 10; i++) {
+            news.addAll(work(Status.STOPPED));
+            lab.pass(Duration.ofMinutes(20));
+            news.addAll(news());
+        }
+        assertThat(news)
+                .containsSubsequence(
+                        "FAILED: ECS deployment circuit breaker: tasks failed to start.",
+                        "IN_PROGRESS: ECS deployment circuit breaker: rolling back to deploymentId"
+                                + " ecs-svc/N.",
+                        "COMPLETED: ECS deployment ecs-svc/N completed.")
+                .containsOnlyOnce("FAILED: ECS deployment circuit breaker: tasks failed to start.");
+    }
+
+    @Test
+    void idsAreReadAsTheyAreWrittenAndSortLikeTime() {
+        var id = new EventId(12, 3);
+        assertThat(EventId.parse(id.toString())).isEqualTo(id);
+        assertThat(EventId.parse("12")).isNull();
+        assertThat(id).isLessThan(EventId.endOf(12)).isGreaterThan(EventId.endOf(11));
+        assertThat(id.uuid()).isNotEqualTo(new EventId(12, 4).uuid());
+    }
+}

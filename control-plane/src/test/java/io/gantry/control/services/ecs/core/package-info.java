@@ -1,0 +1,4 @@
+@NullMarked
+package io.gantry.control.services.ecs.core;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Amazon's plugin, played after its source, and the agent's end that it talks to. */
-@NullMarked
-package io.gantry.control.ssm;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,129 @@
+package io.gantry.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.net.TestPorts;
+import io.gantry.system.GantryScript.Result;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+
+/**
+ * The quickstart's installation, three nodes and two workers, started once for all end-to-end tests
+ * of a run. A test uses names of its own, stops its tasks and restarts what it killed.
+ */
+final class SharedInstallation {
+    /** Built by the quickstart from the machine's busybox. */
+    static final String IMAGE = "gantry-sample:latest";
+
+    private static final int PORTS = 50;
+    private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(10);
+    private static SharedInstallation started;
+
+    final GantryScript gantry;
+    private final int port = TestPorts.reserve(PORTS);
+    private final Properties credentials = new Properties();
+
+    private SharedInstallation() throws IOException, InterruptedException {
+        Path directory =
+                Files.createTempDirectory(
+                        Files.createDirectories(Path.of("target").toAbsolutePath()), "shared");
+        gantry =
+                new GantryScript(
+                        directory,
+                        directory.resolve("home"),
+                        Path.of(System.getProperty("gantry.distribution")),
+                        Path.of(System.getProperty("java.home")));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
+        Result up = gantry.run("quickstart", "--port", String.valueOf(port));
+        assertThat(up.code()).as(up.output()).isZero();
+        try (var in = Files.newBufferedReader(gantry.home().resolve("data/n1/root-credentials"))) {
+            credentials.load(in);
+        }
+    }
+
+    static synchronized SharedInstallation get() throws IOException, InterruptedException {
+        if (started == null) {
+            started = new SharedInstallation();
+        }
+        return started;
+    }
+
+    private void stop() {
+        try {
+            gantry.run("down");
+        } catch (IOException | InterruptedException failure) {
+            System.err.println("The shared installation did not stop: " + failure);
+        }
+    }
+
+    /** The API of a node, numbered from 1. */
+    URI endpoint(int node) {
+        return URI.create("http://127.0.0.1:" + (port + 10 * (node - 1)));
+    }
+
+    /** A client of the Java SDK for a node and a region. */
+    <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(
+            B builder, int node, String region) {
+        var key =
+                AwsBasicCredentials.create(
+                        credentials.getProperty("aws_access_key_id"),
+                        credentials.getProperty("aws_secret_access_key"));
+        return builder.region(Region.of(region))
+                .endpointOverride(endpoint(node))
+                .credentialsProvider(StaticCredentialsProvider.create(key))
+                .httpClient(UrlConnectionHttpClient.create())
+                .build();
+    }
+
+    /** The variables that point AWS clients at the first node, and nowhere else. */
+    Map<String, String> environment(String region) {
+        return Map.of(
+                "AWS_ENDPOINT_URL",
+                endpoint(1).toString(),
+                "AWS_REGION",
+                region,
+                "AWS_DEFAULT_REGION",
+                region,
+                "AWS_ACCESS_KEY_ID",
+                credentials.getProperty("aws_access_key_id"),
+                "AWS_SECRET_ACCESS_KEY",
+                credentials.getProperty("aws_secret_access_key"),
+                "AWS_EC2_METADATA_DISABLED",
+                "true",
+                "AWS_PAGER",
+                "",
+                "GANTRY_TEST_IMAGE",
+                IMAGE);
+    }
+
+    /** Runs a client in a directory, fails unless it succeeds, and returns its output. */
+    String run(String region, Path directory, String... command)
+            throws IOException, InterruptedException {
+        Path output = Files.createTempFile(gantry.directory(), "client", ".txt");
+        var builder =
+                new ProcessBuilder(command)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile());
+        builder.environment().putAll(environment(region));
+        Process process = builder.start();
+        boolean ended = process.waitFor(SCRIPT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        process.destroyForcibly();
+        String text = Files.readString(output);
+        assertThat(ended && process.exitValue() == 0).as("%s%n%s", List.of(command), text).isTrue();
+        return text;
+    }
+}

@@ -1,0 +1,67 @@
+package io.gantry.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Runs a stack of {@code src/test/terraform} with OpenTofu against the shared installation. */
+final class Terraform {
+    private final SharedInstallation installation;
+    private final String region;
+    private final Path directory;
+    private final Path tools;
+
+    /**
+     * Copies a stack to {@code directory} and initializes it.
+     *
+     * @param provider the major version of the AWS provider, 5 or 6
+     */
+    Terraform(String stack, int provider, String region, Path directory)
+            throws IOException, InterruptedException {
+        this.installation = SharedInstallation.get();
+        this.region = region;
+        this.directory = directory;
+        this.tools = TestTools.environment("terraform-" + provider);
+        installation.run(
+                region,
+                directory,
+                "cp",
+                "-R",
+                Path.of("src/test/terraform", stack).toAbsolutePath() + "/.",
+                ".");
+        tofu("init", "-plugin-dir=" + tools.resolve("plugins"));
+    }
+
+    /** Applies the stack and requires a second plan to be empty. */
+    void apply(String... options) throws IOException, InterruptedException {
+        tofu(
+                "apply",
+                Stream.concat(Stream.of("-auto-approve"), Stream.of(options))
+                        .toArray(String[]::new));
+        tofu(
+                "plan",
+                Stream.concat(Stream.of("-detailed-exitcode"), Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    void destroy() throws IOException, InterruptedException {
+        assertThat(tofu("destroy", "-auto-approve")).contains("Destroy complete!");
+    }
+
+    private String tofu(String command, String... options)
+            throws IOException, InterruptedException {
+        var line =
+                new ArrayList<>(
+                        List.of(
+                                tools.resolve("bin/tofu").toString(),
+                                command,
+                                "-no-color",
+                                "-input=false"));
+        line.addAll(List.of(options));
+        return installation.run(region, directory, line.toArray(String[]::new));
+    }
+}

@@ -1,0 +1,62 @@
+# shellcheck shell=bash
+# Installs the clients and servers that tests run. Source it from the repository's root, after machine.sh.
+
+export GANTRY_TEST_TOOLS=${GANTRY_TEST_TOOLS:-$HOME/.cache/gantry/test-tools}
+
+# conda_install NAME ARGUMENT...: creates an environment from conda-forge, once.
+conda_install() {
+    local name=$1 target=$GANTRY_TEST_TOOLS/$1 log=$GANTRY_HOME/logs/$1.log
+    shift
+    if [ -d "$target/bin" ]; then return; fi
+    if ! command -v micromamba >/dev/null; then
+        setup_failed "Installing $name needs micromamba on the PATH."
+        return
+    fi
+    printf 'Installing %s\n' "$name"
+    if ! timeout 600 micromamba create -y -p "$target" -c conda-forge "$@" >"$log" 2>&1; then
+        rm -rf -- "$target"
+        tail -n 5 -- "$log" >&2
+        setup_failed "Installing $name failed, see $log."
+    fi
+}
+
+# Reinstalls the SDK for JavaScript when its lock file has changed.
+install_node_modules() {
+    local from=deploy/src/test/clients to=deploy/target/clients log=$GANTRY_HOME/logs/npm.log
+    if cmp -s -- "$from/package-lock.json" "$to/package-lock.json"; then return; fi
+    printf 'Installing the SDK for JavaScript\n'
+    mkdir -p -- "$to"
+    cp -- "$from/package.json" "$from/package-lock.json" "$to"
+    if ! npm ci --prefix "$to" --ignore-scripts >"$log" 2>&1; then
+        rm -f -- "$to/package-lock.json"
+        setup_failed "Installing the SDK for JavaScript failed, see $log."
+    fi
+}
+
+install_clients() {
+    require_commands aws:awscli node:nodejs npm:npm curl:curl shellcheck:shellcheck
+    python3 -c 'import boto3' 2>/dev/null || install_packages python3-boto3
+    install_node_modules
+    if ! command -v session-manager-plugin >/dev/null; then
+        conda_install session-manager --no-deps aws-session-manager-plugin
+        export PATH=$PATH:$GANTRY_TEST_TOOLS/session-manager/bin
+    fi
+}
+
+# Installs OpenTofu with one version of the AWS provider, where "tofu init -plugin-dir" finds it.
+install_terraform() {
+    local version=$1 name=terraform-${1%%.*} provider target
+    conda_install "$name" opentofu "terraform-provider-aws=$version"
+    provider=$(find "$GANTRY_TEST_TOOLS/$name" -type f -name 'terraform-provider-aws*' -perm -u+x -print -quit)
+    target=$GANTRY_TEST_TOOLS/$name/plugins/registry.opentofu.org/hashicorp/aws/$version
+    target=$target/linux_$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
+    mkdir -p -- "$target"
+    ln -f -- "$provider" "$target/terraform-provider-aws_v$version"
+}
+
+install_full_tools() {
+    install_terraform 5.100.0
+    install_terraform 6.46.0
+    conda_install seaweedfs seaweedfs
+    conda_install podman podman
+}

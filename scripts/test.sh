@@ -1,0 +1,50 @@
+#!/usr/bin/env bash
+# Prepares the machine and runs the tests; "./gantry test" calls it with a JDK in JAVA_HOME.
+# Usage: test.sh [--full] [MAVEN_OPTION...]
+set -euo pipefail
+
+cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
+mkdir -p -- "$GANTRY_HOME/logs"
+# shellcheck source=scripts/machine.sh
+. scripts/machine.sh
+# shellcheck source=scripts/test-tools.sh
+. scripts/test-tools.sh
+
+# Checks all shell scripts but those that are older than the check.
+lint_scripts() {
+    command -v shellcheck >/dev/null || return 0
+    find scripts .ci ./*/src deploy/images deploy/package -name '*.sh' -print |
+        sed 's,^\./,,' | grep -vxFf scripts/unchecked-scripts.txt | xargs shellcheck -x
+}
+
+# Lists the skipped tests that are not expected to be skipped. In CI they fail the run.
+check_skips() {
+    local unexpected
+    unexpected=$(find ./*/target -path '*-reports/TEST-*.xml' -exec grep -h -B1 '<skipped' {} + |
+        sed -n 's/.*<testcase name="\([^"([]*\)[^"]*" classname="[^"]*\.\([^".]*\)".*/\2#\1/p' |
+        sort -u | grep -vxFf scripts/expected-skips.txt || true)
+    if [ -n "$unexpected" ]; then
+        printf 'Skipped unexpectedly:\n%s\n' "$unexpected" >&2
+        [ -z "${CI:-}" ]
+    fi
+}
+
+options=()
+require_engine
+install_clients
+if [ "${1:-}" = --full ]; then
+    shift
+    install_full_tools
+    seed=$(date +%s)
+    printf 'Fresh seeds start at %d; -Dgantry.seed=%d repeats them.\n' "$seed" "$seed"
+    options=(-DexcludedGroups=none -Dgantry.system=full '-Dgantry.mutants=.*' -Dgantry.fuzz=200000 "-Dgantry.seed=$seed")
+fi
+lint_scripts
+start_dockerd
+
+status=0
+rm -rf -- ./*/target/surefire-reports ./*/target/failsafe-reports
+env -u GANTRY_HOME AWS_EC2_METADATA_DISABLED=true mvn -B verify "${options[@]}" "$@" || status=$?
+check_skips || status=1
+printf 'Tests ended with %d after %d s\n' "$status" "$SECONDS"
+exit "$status"
