@@ -12,6 +12,7 @@ import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.MemoryHttpClient;
 import io.gantry.control.kernel.live.LocalLiveStore;
 import io.gantry.control.kernel.log.LocalLog;
+import io.gantry.control.kernel.raft.Release;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Reply;
@@ -73,6 +74,7 @@ final class Office {
 
     Office() {
         this(new VirtualTime(), ClusterState.EMPTY);
+        submit(new Command.RaiseLevel(Release.OWN.level()));
         submit(
                 new Command.FoundRealm(
                         new InstallationIdentity(
