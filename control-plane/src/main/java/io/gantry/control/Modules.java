@@ -7,6 +7,7 @@ import io.gantry.control.aws.core.FaultState;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.services.codedeploy.CodeDeployModule;
+import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.core.transition.EcsState;
 import io.gantry.control.services.logs.LogsModule;
@@ -22,6 +23,7 @@ public final class Modules implements Schema.Source {
         ResourceCommands.declare(schema);
         FaultState.declare(schema);
         EcsState.declare(schema);
+        Ec2State.declare(schema);
         LogsState.declare(schema);
     }
 

@@ -1,0 +1,68 @@
+package io.gantry.control.services.ec2.core;
+
+import io.gantry.control.kernel.state.Table;
+import io.gantry.control.kernel.state.View;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Finds free addresses. A search continues after the last allocation, which delays reuse. */
+public final class AddressPools {
+    /** AWS reserves the first four addresses of a subnet, and the last. */
+    public static final int RESERVED_PER_SUBNET = 5;
+
+    /** The address that a subnet or public range gave out last. */
+    record Cursor(String pool, long address) {}
+
+    /** A public address in use. */
+    record PublicAddress(String address, String interfaceId) {}
+
+    static final Table<String, Cursor> PRIVATE_CURSORS =
+            Table.of("ec2.privateCursors", Cursor.class, Cursor::pool);
+    static final Table<String, Cursor> PUBLIC_CURSORS =
+            Table.of("ec2.publicCursors", Cursor.class, Cursor::pool, Table.Scope.INSTALLATION);
+    static final Table<String, PublicAddress> PUBLIC =
+            Table.of(
+                    "ec2.publicAddresses",
+                    PublicAddress.class,
+                    PublicAddress::address,
+                    Table.Scope.INSTALLATION);
+
+    private AddressPools() {}
+
+    static String privateName(String subnetId, String address) {
+        return subnetId + '/' + address;
+    }
+
+    /** The next free address of a subnet; null if it is full. */
+    public static @Nullable Long nextPrivate(View view, String subnetId, Cidr range) {
+        return next(
+                range.first() + RESERVED_PER_SUBNET - 1,
+                range.last() - 1,
+                view.get(PRIVATE_CURSORS, subnetId),
+                address ->
+                        Ec2State.INTERFACES.findByName(view, privateName(subnetId, address))
+                                == null);
+    }
+
+    /** Leaves out the addresses of the network, of its gateway, and for broadcast. */
+    static @Nullable Long nextPublic(View view, Cidr range) {
+        return next(
+                range.first() + 2,
+                range.last() - 1,
+                view.get(PUBLIC_CURSORS, range.toString()),
+                address -> view.get(PUBLIC, address) == null);
+    }
+
+    private static @Nullable Long next(
+            long first, long last, @Nullable Cursor cursor, Predicate<String> free) {
+        long size = last - first + 1;
+        long start = cursor == null ? 0 : cursor.address() - first + 1;
+        for (long step = 0; step < size; step++) {
+            long address = first + (start + step) % size;
+            if (free.test(Cidr.format(address))) {
+                return address;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,167 @@
+package io.gantry.control.services.ec2.core;
+
+import static io.gantry.control.services.ec2.core.Ec2State.GROUPS;
+import static io.gantry.control.services.ec2.core.Ec2State.INTERFACES;
+import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
+import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.kernel.state.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ec2.model.SecurityGroup;
+import software.amazon.awssdk.services.ec2.model.Subnet;
+
+/** Gives tasks their network interfaces, and tells workers the desired state of their VPCs. */
+public final class TaskInterfaces {
+    /**
+     * The {@code awsvpcConfiguration} of a task.
+     *
+     * @param groups empty for the default group of the VPC
+     */
+    public record Request(List<String> subnets, List<String> groups, boolean publicIp) {
+        public Request {
+            subnets = List.copyOf(subnets);
+            groups = List.copyOf(groups);
+        }
+    }
+
+    private TaskInterfaces() {}
+
+    /** Validates that the subnets and groups exist and are of one VPC; null if they are. */
+    public static Reply.@Nullable Rejected validate(View stored, Request request) {
+        if (request.subnets().isEmpty()) {
+            return new Reply.Rejected("MissingParameter", "subnets can not be empty.");
+        }
+        View view = DefaultVpc.include(stored);
+        var vpcs = new TreeSet<String>();
+        for (String id : request.subnets()) {
+            Resource<Subnet> subnet = SUBNETS.find(view, id);
+            if (subnet == null) {
+                return SUBNETS.notFound(id);
+            }
+            vpcs.add(subnet.model().vpcId());
+        }
+        for (String id : request.groups()) {
+            Resource<SecurityGroup> group = GROUPS.find(view, id);
+            if (group == null) {
+                return GROUPS.notFound(id);
+            }
+            vpcs.add(group.model().vpcId());
+        }
+        return vpcs.size() == 1
+                ? null
+                : new Reply.Rejected(
+                        "InvalidParameter",
+                        "The subnets and security groups belong to different VPCs: "
+                                + String.join(", ", vpcs));
+    }
+
+    /** The zone of a subnet; empty if the subnet does not exist. */
+    public static String zoneOf(View view, String subnetId) {
+        Resource<Subnet> subnet = SUBNETS.find(DefaultVpc.include(view), subnetId);
+        return subnet == null ? "" : subnet.model().availabilityZone();
+    }
+
+    /**
+     * Creates the interface of a task, or returns the one that it has.
+     *
+     * @param publicRange where a requested public address comes from; without a valid range the
+     *     task gets none
+     * @return null, with nothing written, if no address is free or the subnet or a group is gone
+     */
+    public static @Nullable TaskInterface attach(
+            Tx tx,
+            String taskId,
+            String subnetId,
+            Request request,
+            String tunnel,
+            @Nullable String publicRange) {
+        TaskInterface existing = of(tx, taskId);
+        if (existing != null
+                || validate(tx, new Request(List.of(subnetId), request.groups(), false)) != null) {
+            return existing;
+        }
+        Subnet subnet =
+                Check.present(SUBNETS.find(DefaultVpc.include(tx), subnetId), subnetId).model();
+        Cidr range = request.publicIp() && publicRange != null ? Cidr.parse(publicRange) : null;
+        Long privateIp = AddressPools.nextPrivate(tx, subnetId, Cidr.of(subnet.cidrBlock()));
+        Long publicIp = range == null ? null : AddressPools.nextPublic(tx, range);
+        if (privateIp == null || (range != null && publicIp == null)) {
+            return null;
+        }
+        DefaultVpc.storeIfAmong(tx, List.of(subnetId));
+        String address = Cidr.format(privateIp);
+        var created =
+                new TaskInterface(
+                        TaskInterface.idOf(taskId),
+                        taskId,
+                        subnet.vpcId(),
+                        subnetId,
+                        subnet.cidrBlock(),
+                        address,
+                        publicIp == null ? null : Cidr.format(publicIp),
+                        TaskInterface.dnsName(address, DefaultVpc.regionOf(tx).region()),
+                        request.groups().isEmpty()
+                                ? List.of(VpcRows.defaultGroupId(subnet.vpcId()))
+                                : request.groups().stream().distinct().toList(),
+                        tunnel);
+        if (INTERFACES.put(tx, rowOf(created)) instanceof Reply.Rejection) {
+            return null;
+        }
+        Vnis.assign(tx, subnet.vpcId());
+        tx.put(AddressPools.PRIVATE_CURSORS, new AddressPools.Cursor(subnetId, privateIp));
+        if (range != null && publicIp != null) {
+            tx.put(
+                    AddressPools.PUBLIC_CURSORS,
+                    new AddressPools.Cursor(range.toString(), publicIp));
+            tx.put(
+                    AddressPools.PUBLIC,
+                    new AddressPools.PublicAddress(Cidr.format(publicIp), created.id()));
+        }
+        return created;
+    }
+
+    /** A new row, whose references prevent the deletion of the subnet and the groups. */
+    public static Resource<TaskInterface> rowOf(TaskInterface created) {
+        var references =
+                new ArrayList<>(
+                        List.of(
+                                VPCS.reference(created.vpcId()),
+                                SUBNETS.reference(created.subnetId())));
+        created.groups().forEach(group -> references.add(GROUPS.reference(group)));
+        return Resource.of(created.id(), created).withReferences(references);
+    }
+
+    /** Deletes the interface of a task, if it has one, and frees its addresses. */
+    public static void release(Tx tx, String taskId) {
+        TaskInterface attached = of(tx, taskId);
+        if (attached != null) {
+            INTERFACES.delete(tx, attached.id());
+            if (attached.publicIp() != null) {
+                tx.remove(AddressPools.PUBLIC, attached.publicIp());
+            }
+        }
+    }
+
+    public static @Nullable TaskInterface of(View view, String taskId) {
+        Resource<TaskInterface> row = INTERFACES.find(view, TaskInterface.idOf(taskId));
+        return row == null || !row.model().owner().equals(taskId) ? null : row.model();
+    }
+
+    /** The desired state of a VPC; it has no ranges if the VPC does not exist. */
+    public static VpcNetwork network(View view, String vpcId) {
+        return VpcNetworks.of(DefaultVpc.include(view), vpcId);
+    }
+
+    /** Whether {@link #network} may differ between two states of an account and region. */
+    public static boolean changed(View before, View after) {
+        return VpcNetworks.changed(before, after);
+    }
+}
