@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.agent;
 import io.gantry.common.acs.AcsContainer.DockerConfig;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.Device;
@@ -58,12 +59,21 @@ final class DockerConfigs {
 
     private static ObjectNode healthCheck(HealthCheck check) {
         ObjectNode node = JSON.createObjectNode();
-        node.set("Test", texts(check.command()));
+        node.set("Test", texts(test(check.command())));
         putSeconds(node, "Interval", check.interval());
         putSeconds(node, "Timeout", check.timeout());
         putSeconds(node, "StartPeriod", check.startPeriod());
         put(node, "Retries", check.retries());
         return node;
+    }
+
+    /** Docker needs a prefix: a single string runs in a shell, several run directly. */
+    private static List<String> test(List<String> command) {
+        if (command.getFirst().equals("CMD") || command.getFirst().equals("CMD-SHELL")) {
+            return command;
+        }
+        String prefix = command.size() == 1 ? "CMD-SHELL" : "CMD";
+        return Stream.concat(Stream.of(prefix), command.stream()).toList();
     }
 
     private ObjectNode hostConfig() {

@@ -223,12 +223,7 @@ class TaskDefinitionRulesTest {
     void portsAreChecked() {
         refused("between 1 and 65535", c -> c.portMappings(p -> p.containerPort(0)));
         refused("between 1 and 65535", c -> c.portMappings(p -> p.hostPort(80)));
-        refused(
-                "two protocols",
-                c ->
-                        c.portMappings(
-                                p -> p.containerPort(53),
-                                p -> p.containerPort(53).protocol("udp")));
+
         refused(
                 "used by more than one",
                 c ->
@@ -273,7 +268,7 @@ class TaskDefinitionRulesTest {
 
     @Test
     void whatIsNotActedOnIsRefusedByName() {
-        refused("'networkMode' with value 'awsvpc'", request(container("m")).networkMode("awsvpc"));
+
         refused(
                 "'ephemeralStorage'",
                 request(container("m")).ephemeralStorage(e -> e.sizeInGiB(21)));

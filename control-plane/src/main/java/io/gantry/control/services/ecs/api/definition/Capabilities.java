@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.api.definition;
 
 import io.gantry.common.model.EcrImage;
 import io.gantry.common.model.ImageReference;
+import io.gantry.common.model.VpcNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +36,7 @@ public final class Capabilities {
     private static final String LOCAL_ENVIRONMENT_FILES = "gantry.capability.env-files.local";
     private static final String AMAZON = "com.amazonaws.ecs.capability.";
     private static final String ECS = "ecs.capability.";
+    private static final String TASK_ENI = ECS + "task-eni";
     private static final String REMOTE_API = AMAZON + "docker-remote-api.1.";
     private static final String ARCHITECTURE = "ecs.cpu-architecture";
     private static final String DEFAULT_VOLUME_DRIVER = "local";
@@ -80,6 +82,8 @@ public final class Capabilities {
     public static List<String> forPlacement(TaskDefinition definition) {
         var names = new ArrayList<>(required(definition));
         names.removeIf(name -> name.startsWith(REMOTE_API) || TOLD_ONLY.contains(name));
+        // Amazon's agent has task-eni too, but cannot set up this installation's interfaces.
+        names.replaceAll(name -> name.equals(TASK_ENI) ? VpcNetwork.MODE_ATTRIBUTE : name);
         RuntimePlatform platform = definition.runtimePlatform();
         if (platform != null && platform.cpuArchitecture() != null) {
             String architecture = platform.cpuArchitectureAsString().toLowerCase(Locale.ROOT);
@@ -107,6 +111,8 @@ public final class Capabilities {
         needs(
                 definition.pidMode() != null || definition.ipcMode() != null,
                 ECS + "pid-ipc-namespace-sharing");
+        needs(definition.networkMode() == NetworkMode.AWSVPC, TASK_ENI);
+        needsApi(definition.networkMode() == NetworkMode.AWSVPC, 18);
         definition.volumes().forEach(volume -> volume(volume.dockerVolumeConfiguration()));
     }
 

@@ -119,7 +119,7 @@ final class ContainerRules {
         process();
         LogRules.check(container.logConfiguration(), complaints);
         new LinuxRules(container, task, complaints).check();
-        NameRules.check(container, complaints);
+        NameRules.check(container, task.networkMode(), complaints);
         var ports = new PortRules(complaints, task.networkModeAsString());
         return container.toBuilder()
                 .cpu(container.cpu() == null ? 0 : container.cpu())
@@ -228,12 +228,12 @@ final class ContainerRules {
             return null;
         }
         List<String> command = check.command();
-        boolean known =
-                !command.isEmpty()
-                        && (command.getFirst().equals("CMD")
-                                || command.getFirst().equals("CMD-SHELL"));
-        if (!known || command.size() < 2) {
-            throw wrong("The command of a health check must begin with CMD or CMD-SHELL.");
+        if (command.isEmpty()
+                || command.getFirst().isBlank()
+                || command.getFirst().equals("NONE")
+                || command.equals(List.of("CMD"))
+                || command.equals(List.of("CMD-SHELL"))) {
+            throw wrong("A health check must have a command to run.");
         }
         return check.toBuilder()
                 .interval(within("interval", check.interval(), 5, 300, 30))

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.ContainerOverride;
 import software.amazon.awssdk.services.ecs.model.EcsException;
+import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import software.amazon.awssdk.services.ecs.model.PortMapping;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
@@ -103,7 +104,8 @@ public final class Footprints {
                 }
             }
         }
-        return ports;
+        // An awsvpc task binds its ports on its own interface.
+        return definition.networkMode() == NetworkMode.AWSVPC ? List.of() : ports;
     }
 
     /** What containers set aside must fit into the task that they are part of. */

@@ -1,12 +1,14 @@
 package io.gantry.control.services.ecs.api.definition;
 
 import io.gantry.control.services.ecs.api.common.ApiErrors;
+import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.common.ValidationErrors;
 import java.net.InetAddress;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.HostEntry;
+import software.amazon.awssdk.services.ecs.model.NetworkMode;
 
 /** What a container is called on the network, and how it finds the names of others. */
 final class NameRules {
@@ -21,7 +23,17 @@ final class NameRules {
 
     private NameRules() {}
 
-    static void check(ContainerDefinition container, ValidationErrors complaints) {
+    static void check(
+            ContainerDefinition container,
+            @Nullable NetworkMode mode,
+            ValidationErrors complaints) {
+        if (mode == NetworkMode.AWSVPC) {
+            rejectInAwsvpc(container.hostname(), "hostname is");
+            rejectInAwsvpc(container.extraHosts(), "Extra hosts are");
+            rejectInAwsvpc(container.dnsServers(), "DNS servers are");
+            rejectInAwsvpc(container.dnsSearchDomains(), "DNS search domains are");
+            rejectInAwsvpc(container.disableNetworking(), "disableNetworking is");
+        }
         String hostname = container.hostname();
         if (hostname != null && !hostname.isEmpty() && !HOST.matcher(hostname).matches()) {
             throw complaints.wrong("'hostname' contains invalid characters: '" + hostname + "'.");
@@ -50,6 +62,14 @@ final class NameRules {
                                 + entry.ipAddress()
                                 + "'.");
             }
+        }
+    }
+
+    /** The containers of an awsvpc task share one network namespace, which the VPC configures. */
+    private static void rejectInAwsvpc(@Nullable Object value, String subject) {
+        if (!Members.isNothing(value)) {
+            throw ApiErrors.client(
+                    subject + " not supported on container when networkMode=awsvpc.");
         }
     }
 

@@ -3,10 +3,8 @@ package io.gantry.control.services.ecs.api.definition;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.ValidationErrors;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,7 +26,7 @@ final class PortRules {
 
     private final ValidationErrors complaints;
     private final @Nullable String networkMode;
-    private final Map<Integer, TransportProtocol> single = new HashMap<>();
+    private final Set<Integer> single = new HashSet<>();
     private final BitSet inRanges = new BitSet();
     private final Set<String> names = new HashSet<>();
     private int ranges;
@@ -55,7 +53,7 @@ final class PortRules {
                         "The name of a port mapping is invalid or not unique: " + name);
             }
         }
-        if (single.keySet().stream().anyMatch(inRanges::get)) {
+        if (single.stream().anyMatch(inRanges::get)) {
             throw complaints.wrong("A port can only be included in one port mapping.");
         }
         return mappings.stream().map(this::normal).toList();
@@ -66,10 +64,7 @@ final class PortRules {
         if (mapping.hostPort() != null) {
             within("hostPort", mapping.hostPort(), 0);
         }
-        TransportProtocol before = single.putIfAbsent(mapping.containerPort(), protocol(mapping));
-        if (before != null && before != protocol(mapping)) {
-            throw complaints.wrong("The same container port cannot be exposed for two protocols.");
-        }
+        single.add(mapping.containerPort());
     }
 
     private void within(String member, @Nullable Integer port, int least) {
@@ -122,11 +117,12 @@ final class PortRules {
             return normal.build();
         }
         Integer hostPort = mapping.hostPort();
-        if ("host".equals(networkMode)) {
+        if ("host".equals(networkMode) || "awsvpc".equals(networkMode)) {
             if (hostPort != null && hostPort != 0 && !hostPort.equals(mapping.containerPort())) {
                 throw ApiErrors.client(
-                        "When networkMode=host, the host ports and container ports in port"
-                                + " mappings must match.");
+                        "When networkMode="
+                                + networkMode
+                                + ", the host ports and container ports in port mappings must match.");
             }
             hostPort = mapping.containerPort();
         }

@@ -124,7 +124,10 @@ public final class TaskDefinitionRules {
     }
 
     private void supportedValues() {
-        only("networkMode", request.networkModeAsString(), Set.of("bridge", "host", "none"));
+        only(
+                "networkMode",
+                request.networkModeAsString(),
+                Set.of("bridge", "host", "awsvpc", "none"));
         for (String type : request.requiresCompatibilitiesAsStrings()) {
             only("requiresCompatibilities", type, Set.of("EC2", "FARGATE", "EXTERNAL"));
         }
