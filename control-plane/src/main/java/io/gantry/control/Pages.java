@@ -11,7 +11,7 @@ import io.gantry.control.kernel.raft.Release;
 import io.gantry.control.metrics.Metrics;
 import io.gantry.control.services.ecs.core.state.Cluster;
 import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,7 @@ final class Pages {
                 "workers",
                 state.everywhere()
                         .flatMap(there -> there.workers().values())
-                        .filter(Worker::connected)
+                        .filter(worker -> worker.connected() && !FargatePool.isProxy(worker))
                         .count());
         page.put("release", Release.OWN.name());
         page.put("level", state.level());

@@ -50,6 +50,7 @@ public final class Schema {
     private final Map<Class<?>, Handler> handlers = new HashMap<>();
     private final Map<String, DeadlineHandler> deadlines = new LinkedHashMap<>();
     private final List<Consumer<Tx>> restoreHandlers = new ArrayList<>();
+    private final List<Consumer<Tx>> commitHandlers = new ArrayList<>();
     private final Map<Class<?>, BiFunction<Tx, Command.Idempotent, Reply>> deduplicators =
             new LinkedHashMap<>();
 
@@ -121,6 +122,10 @@ public final class Schema {
                 .accept(tx, deadline.subject());
     }
 
+    List<Consumer<Tx>> commitHandlers() {
+        return commitHandlers;
+    }
+
     List<Consumer<Tx>> restoreHandlers() {
         return restoreHandlers;
     }
@@ -190,6 +195,12 @@ public final class Schema {
         /** Runs a handler in each account and region before the first command after a restore. */
         public Builder onRestore(Consumer<Tx> handler) {
             schema.restoreHandlers.add(handler);
+            return this;
+        }
+
+        /** Runs a handler last in every transaction, to keep regions consistent with each other. */
+        public Builder onCommit(Consumer<Tx> handler) {
+            schema.commitHandlers.add(handler);
             return this;
         }
 

@@ -3,6 +3,7 @@ package io.gantry.control.kernel.state;
 import io.gantry.common.table.SortedTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -151,12 +152,32 @@ public final class Tx implements View {
 
     /** Applies a command to another account and region. Only the root transaction can. */
     Reply applyIn(AccountRegion region, Command command) {
+        return runIn(region, state -> Transitions.apply(state, command, nowMillis));
+    }
+
+    /** The accounts and regions other than home, as {@link State#regions} has them. */
+    public SortedTable<AccountRegion, State> regions() {
+        return regions;
+    }
+
+    /** Changes another account and region as part of this command. Only home can. */
+    public void updateRegion(AccountRegion region, Consumer<Tx> update) {
+        runIn(
+                region,
+                state -> {
+                    var nested = new Tx(state, sequence, nowMillis);
+                    nested.level = level;
+                    update.accept(nested);
+                    return nested.commit(Reply.DONE);
+                });
+    }
+
+    private Reply runIn(AccountRegion region, Function<State, Outcome> transition) {
         State root = before;
         for (Table<?, ?> table : Schema.installed().sharedTables()) {
             root = editors[table.slot()] == null ? root : withRowsSoFar(root, table);
         }
-        Outcome outcome =
-                Transitions.apply(root.in(region, regions.get(region)), command, nowMillis);
+        Outcome outcome = transition.apply(root.in(region, regions.get(region)));
         for (Table<?, ?> table : Schema.installed().sharedTables()) {
             adopt(table, outcome.state());
         }
@@ -192,6 +213,7 @@ public final class Tx implements View {
         for (int i = 0; i < participants.size(); i++) {
             participants.get(i).beforeCommit();
         }
+        Schema.installed().commitHandlers().forEach(handler -> handler.accept(this));
         var header = new State.Header(sequence, nowMillis, level, realm, policy, false);
         return new Outcome(new State(header, tables(), regions), reply, changes.build());
     }

@@ -56,16 +56,16 @@ final class Messages {
     }
 
     /** Lists what should run, so that the agent asks about everything else it has. */
-    TaskManifestMessage manifest(ClusterState state) {
-        Names names = names(state);
-        Payloads payloads = context.payloads(state);
+    TaskManifestMessage manifest(WorkerStates states) {
+        Names names = names(states.own());
         List<TaskIdentifier> tasks =
-                state.aliveOn(worker)
+                states.alive()
                         .filter(Task::wanted)
                         .map(
                                 task ->
                                         new TaskIdentifier(
-                                                payloads.arn(task),
+                                                context.payloads(states.stateOf(task.id()))
+                                                        .arn(task),
                                                 names.cluster,
                                                 Status.RUNNING.name()))
                         .toList();

@@ -1,7 +1,6 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.model.TaskId;
-import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import java.util.ArrayList;
@@ -36,11 +35,11 @@ final class Orders {
      * The tasks that the agent has to be told of now, and will have been told of, in the order in
      * which it should hear it: stops first, since they make room.
      */
-    List<Task> next(ClusterState state) {
+    List<Task> next(WorkerStates states) {
         var news = new ArrayList<Task>();
         var runs = new ArrayList<Task>();
         for (TaskId id : touched) {
-            Task task = state.tasks().get(id);
+            Task task = states.find(id);
             if (task == null || !task.alive()) {
                 toldToRun.remove(id);
                 toldToStop.remove(id);

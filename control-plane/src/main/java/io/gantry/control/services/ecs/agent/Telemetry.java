@@ -12,6 +12,7 @@ import io.gantry.common.acs.TcsMessage.PublishMetricsRequest;
 import io.gantry.common.acs.TcsMessage.StatsSet;
 import io.gantry.common.acs.TcsMessage.TaskHealth;
 import io.gantry.common.acs.TcsMessage.TaskMetric;
+import io.gantry.common.check.Check;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
@@ -107,7 +108,12 @@ public final class Telemetry {
     private void report(Reporter from, TaskHealth health) {
         ClusterState state = ClusterState.of(replica.state());
         TaskId id = WorkerSession.taskId(health.taskArn());
-        Task task = id == null ? null : state.in(from.namespace()).tasks().get(id);
+        if (id == null) {
+            return;
+        }
+        ClusterState owner =
+                WorkerStates.of(state.state().in(from.namespace()), from.worker()).stateOf(id);
+        Task task = owner.tasks().get(id);
         if (task == null || !task.worker().equals(from.worker())) {
             return;
         }
@@ -118,10 +124,8 @@ public final class Telemetry {
                         .toList();
         if (!changed.isEmpty()) {
             // If the log does not take it, the difference is there at the agent's next report.
-            Observations log =
-                    state.isHome(from.namespace())
-                            ? observations
-                            : observations.in(from.namespace());
+            AccountRegion region = Check.present(owner.realm(), "realm").home();
+            Observations log = state.isHome(region) ? observations : observations.in(region);
             var _ = log.report(new Observation(task.id(), null, null, changed, 0, 0, 0));
         }
     }

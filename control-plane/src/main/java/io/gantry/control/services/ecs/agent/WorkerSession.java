@@ -17,6 +17,7 @@ import io.gantry.common.model.Arn;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Timers;
+import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ReconcileWorker;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -215,37 +216,41 @@ final class WorkerSession {
         if (!applied || !agent.writable()) {
             return;
         }
-        List<Task> alive = complete ? List.of() : state.aliveOn(worker).toList();
+        WorkerStates states = WorkerStates.of(state.state(), worker);
+        List<Task> alive = complete ? List.of() : states.alive().toList();
         if (!complete) {
             orders.touchAll(alive);
         }
-        order(state, orders.next(state));
-        complete = complete || pushCredentials(state, alive);
+        order(states, orders.next(states));
+        complete = complete || pushCredentials(states, alive);
     }
 
-    private void order(ClusterState state, List<Task> news) {
+    private void order(WorkerStates states, List<Task> news) {
         for (int from = 0; from < news.size() && !closed; from += TASKS_PER_MESSAGE) {
             if (messages.areUsedUp()) {
                 close("the numbers of this session are used up");
             } else {
                 int to = Math.min(news.size(), from + TASKS_PER_MESSAGE);
-                send(state, news.subList(from, to));
+                send(states, news.subList(from, to));
             }
         }
     }
 
-    private void send(ClusterState state, List<Task> news) {
-        Payloads payloads = context.payloads(state);
+    private void send(WorkerStates states, List<Task> news) {
         List<AcsTask> tasks =
-                news.stream()
-                        .map(
-                                task ->
-                                        task.wanted()
-                                                ? withCredentials(
-                                                        state, task, payloads.run(state, task))
-                                                : payloads.stop(task))
-                        .toList();
-        agent.send(messages.payload(state, tasks));
+                news.stream().map(task -> payload(states.stateOf(task.id()), task)).toList();
+        agent.send(messages.payload(states.own(), tasks));
+    }
+
+    private AcsTask payload(ClusterState state, Task task) {
+        Payloads payloads = context.payloads(state);
+        return task.wanted()
+                ? withCredentials(state, task, payloads.run(state, task))
+                : payloads.stop(task);
+    }
+
+    private WorkerStates states() {
+        return WorkerStates.of(context.replica().state(), worker);
     }
 
     private AcsTask withCredentials(ClusterState state, Task task, AcsTask told) {
@@ -267,10 +272,11 @@ final class WorkerSession {
     }
 
     /** False if some did not fit into the socket: these are sent when it has room again. */
-    private boolean pushCredentials(ClusterState state, List<Task> alive) {
+    private boolean pushCredentials(WorkerStates states, List<Task> alive) {
         long now = context.clock().nowMillis();
         pushes.keep(alive);
         for (Task task : alive) {
+            ClusterState state = states.stateOf(task.id());
             TaskRoles roles = pushes.isDue(task.id(), now) ? roles(state, task) : TaskRoles.NONE;
             if (roles.isNone()) {
                 continue;
@@ -295,7 +301,7 @@ final class WorkerSession {
     private void sendManifest() {
         ClusterState state = ClusterState.of(context.replica().state());
         if (!closed && state.workers().get(worker) != null) {
-            agent.send(messages.manifest(state));
+            agent.send(messages.manifest(states()));
         }
     }
 
@@ -326,10 +332,10 @@ final class WorkerSession {
 
     /** Confirms the end of those that should really not run; the others are left alone. */
     private void verifyStops(TaskStopVerificationMessage question) {
-        ClusterState state = ClusterState.of(context.replica().state());
+        WorkerStates states = states();
         List<TaskIdentifier> stops =
                 question.stopCandidates().stream()
-                        .filter(candidate -> !shouldRun(state, candidate.taskArn()))
+                        .filter(candidate -> !shouldRun(states, candidate.taskArn()))
                         .map(
                                 candidate ->
                                         new TaskIdentifier(
@@ -342,9 +348,9 @@ final class WorkerSession {
                         question.messageId(), context.clock().nowMillis(), stops));
     }
 
-    private boolean shouldRun(ClusterState state, String arn) {
+    private boolean shouldRun(WorkerStates states, String arn) {
         TaskId id = taskId(arn);
-        Task task = id == null ? null : state.tasks().get(id);
+        Task task = id == null ? null : states.find(id);
         return task != null && task.worker().equals(worker) && task.alive() && task.wanted();
     }
 
@@ -361,16 +367,21 @@ final class WorkerSession {
     }
 
     private void giveUpAllBut(Set<TaskId> known) {
+        WorkerStates states = states();
+        states.all()
+                .forEach(
+                        state -> giveUpAllBut(known, state, states.log(context.commands(), state)));
+    }
+
+    private void giveUpAllBut(Set<TaskId> known, ClusterState state, CommandLog log) {
         List<TaskId> missing =
-                ClusterState.of(context.replica().state())
-                        .aliveOn(worker)
+                state.aliveOn(worker)
                         .filter(task -> task.last() == Status.RUNNING)
                         .map(Task::id)
                         .filter(task -> !known.contains(task) && !orders.toldToRun(task))
                         .toList();
         if (!closed && !missing.isEmpty()) {
-            repeatUnlessDone(
-                    context.commands().submit(new ReconcileWorker(worker, session, missing)));
+            repeatUnlessDone(log.submit(new ReconcileWorker(worker, session, missing)));
         }
     }
 

@@ -13,6 +13,7 @@ import io.gantry.control.services.ecs.core.command.TaskCommand.PlaceJobs;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Placing;
 import io.gantry.control.services.ecs.core.job.JobPlanner;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Job;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
@@ -132,7 +133,15 @@ public final class JobLoop {
         }
         for (WorkerId id : drained(touched)) {
             Worker worker = state.workers().get(id);
-            if (worker != null) {
+            if (worker != null && FargatePool.contains(state.state(), worker)) {
+                state.clusters()
+                        .forEach(
+                                (cluster, _) -> {
+                                    if (state.jobs().waitingIn(cluster).findAny().isPresent()) {
+                                        hints(cluster).workers().add(id);
+                                    }
+                                });
+            } else if (worker != null) {
                 hints(worker.cluster()).workers().add(id);
             }
         }

@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.controller;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -46,7 +47,10 @@ final class LossBudget {
         long now = clock.nanoTime();
         declared.values().removeIf(at -> now - at > REMEMBERED.toNanos());
         List<Worker> workers =
-                state.everywhere().flatMap(there -> there.workers().values()).toList();
+                state.everywhere()
+                        .flatMap(there -> there.workers().values())
+                        .filter(worker -> !FargatePool.isProxy(worker))
+                        .toList();
         int silent = 0;
         int all = 0;
         for (Worker worker : workers) {

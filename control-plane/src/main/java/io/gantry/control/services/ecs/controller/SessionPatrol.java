@@ -11,6 +11,7 @@ import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ public final class SessionPatrol {
         state.workers()
                 .forEach(
                         (id, worker) -> {
-                            if (worker.connected()) {
+                            if (worker.connected() && !FargatePool.isProxy(worker)) {
                                 connected.add(worker);
                             } else {
                                 seen.remove(id);

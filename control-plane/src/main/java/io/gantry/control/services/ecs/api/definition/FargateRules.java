@@ -12,8 +12,7 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
  * What a definition may say if its tasks are to run on Fargate. Unlike in ECS its network mode may
- * be {@code bridge} or {@code none}, as long as no worker can give a task an interface of its own;
- * {@code awsvpc}, which ECS demands, is refused by name until then.
+ * also be {@code bridge} or {@code none}.
  *
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/fargate-tasks-services.html">Task

@@ -2,14 +2,22 @@ package io.gantry.control.services.ecs.api.instance;
 
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.TaskId;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.EcsRequest;
+import io.gantry.control.services.ecs.api.common.Observations;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Observation;
+import io.gantry.control.services.ecs.core.state.EcsTables;
+import io.gantry.control.services.ecs.core.state.FargatePool;
+import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerStateChange;
 import software.amazon.awssdk.services.ecs.model.DiscoverPollEndpointRequest;
@@ -50,7 +58,7 @@ public final class Agents {
         TaskId task = task(request.task());
         if (task != null) {
             quorum.await(
-                    quorum.observations()
+                    observations(request.task(), task)
                             .report(
                                     new Observation(
                                             task,
@@ -65,6 +73,28 @@ public final class Agents {
                                             millis(request.executionStoppedAt()))));
         }
         return SubmitTaskStateChangeResponse.builder().acknowledgment(ACKNOWLEDGED).build();
+    }
+
+    /** A worker of the Fargate pool reports on tasks of other accounts and regions, too. */
+    private Observations observations(String name, TaskId id) {
+        Arn arn = Arn.parse(name);
+        State root = context.replica().state();
+        if (arn == null || !Objects.equals(quorum.state().realm(), root.realm())) {
+            return quorum.observations();
+        }
+        var region = new AccountRegion(arn.region(), arn.account());
+        if (root.isHome(region)) {
+            return quorum.observations();
+        }
+        boolean pooled = isPooled(root, region, id) || isPooled(quorum.fresh().state(), region, id);
+        return pooled ? context.observations().in(region) : quorum.observations();
+    }
+
+    private static boolean isPooled(State root, AccountRegion region, TaskId id) {
+        State there = root.in(region);
+        Task task = there.get(EcsTables.TASKS, id);
+        Worker worker = task == null ? null : there.get(EcsTables.WORKERS, task.worker());
+        return worker != null && FargatePool.isProxy(worker);
     }
 
     private static ContainerSeen seen(ContainerStateChange change) {
@@ -95,7 +125,7 @@ public final class Agents {
                             bindings,
                             null);
             quorum.await(
-                    quorum.observations()
+                    observations(request.task(), task)
                             .report(new Observation(task, null, null, List.of(seen), 0, 0, 0)));
         }
         return SubmitContainerStateChangeResponse.builder().acknowledgment(ACKNOWLEDGED).build();

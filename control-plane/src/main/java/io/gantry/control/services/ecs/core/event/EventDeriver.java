@@ -9,6 +9,7 @@ import io.gantry.control.services.ecs.core.event.Happening.WorkerChanged;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Job;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Service.Event;
@@ -67,7 +68,7 @@ public final class EventDeriver {
     }
 
     private void worker(@Nullable Worker worker) {
-        if (worker == null) {
+        if (worker == null || FargatePool.isProxy(worker)) {
             return;
         }
         Worker earlier = before.workers().get(worker.id());

@@ -104,8 +104,9 @@ public final class ZoneBalance {
         var usable = new TreeMap<String, Integer>();
         // A service is looked at whenever one of its tasks changes, so this is for ten thousands of
         // workers in a few zones.
-        state.eachWorkerOf(
+        state.eachWorkerFor(
                 census.service().key().cluster(),
+                part.launchType(),
                 worker -> {
                     String zone = zone(worker);
                     if (zone != null

@@ -28,6 +28,11 @@ public final class DaemonGate {
 
     /** Whether other tasks may be placed on a machine, as far as daemons are concerned. */
     public boolean opens(Worker worker) {
-        return needs.stream().allMatch(need -> !need.suits(worker) || need.isMet(state, worker));
+        return needs.stream()
+                .allMatch(
+                        need ->
+                                !need.daemon().key().cluster().equals(worker.cluster())
+                                        || !need.suits(worker)
+                                        || need.isMet(state, worker));
     }
 }

@@ -63,7 +63,9 @@ public record DaemonNeed(Service service, TaskDefinitionRow definition, Constrai
     public static Worker kept(ClusterState state, List<DaemonNeed> needs, Worker worker) {
         Worker left = worker;
         for (DaemonNeed need : needs) {
-            if (need.wants(worker) && need.isLacking(state, worker)) {
+            if (need.service.key().cluster().equals(worker.cluster())
+                    && need.wants(worker)
+                    && need.isLacking(state, worker)) {
                 left = reserving(left, need.definition.footprint());
             }
         }

@@ -53,8 +53,9 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
         var ranking = Ranking.forPlacing(criteria, new SplittableRandom(0));
         var filter = new Filter(demand, DaemonGate.of(state, demand.cluster()));
         var refused = new ArrayList<Worker>();
-        state.eachWorkerOf(
+        state.eachWorkerFor(
                 demand.cluster(),
+                demand.capacity().launchType(),
                 whole -> {
                     int priority = demand.preference().priority();
                     Worker worker = Claims.kept(whole, demand.group(), priority, state.nowMillis());

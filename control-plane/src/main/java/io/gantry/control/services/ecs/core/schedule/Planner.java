@@ -32,7 +32,7 @@ public final class Planner {
             return plan;
         }
         var search = new Search(state, demand, random);
-        state.eachWorkerOf(demand.cluster(), search::add);
+        state.eachWorkerFor(demand.cluster(), demand.capacity().launchType(), search::add);
         return search.choose();
     }
 
@@ -76,7 +76,10 @@ public final class Planner {
         List<DaemonNeed> daemons = DaemonNeed.in(state, demand.cluster());
         return workers.stream()
                 .flatMap(id -> Stream.ofNullable(state.workers().get(id)))
-                .filter(worker -> worker.cluster().equals(demand.cluster()))
+                .filter(
+                        worker ->
+                                state.serves(
+                                        worker, demand.cluster(), demand.capacity().launchType()))
                 .filter(worker -> worker.status() == Worker.Status.ACTIVE)
                 .filter(worker -> demand.capacity().has(worker))
                 .map(worker -> Search.kept(state, demand, DaemonNeed.kept(state, daemons, worker)))

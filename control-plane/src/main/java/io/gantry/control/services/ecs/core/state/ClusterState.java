@@ -271,6 +271,27 @@ public record ClusterState(State state) {
                         });
     }
 
+    /** Whether a worker may run tasks of a cluster: it is the cluster's, or of the Fargate pool. */
+    public boolean serves(Worker worker, String cluster, String launchType) {
+        return worker.cluster().equals(cluster)
+                || (launchType.equals("FARGATE") && FargatePool.contains(state, worker));
+    }
+
+    /** Visits the workers that {@linkplain #serves serve} a cluster. */
+    public void eachWorkerFor(String cluster, String launchType, Consumer<Worker> action) {
+        if (launchType.equals("FARGATE")) {
+            workers()
+                    .forEach(
+                            (_, worker) -> {
+                                if (serves(worker, cluster, launchType)) {
+                                    action.accept(worker);
+                                }
+                            });
+        } else {
+            eachWorkerOf(cluster, action);
+        }
+    }
+
     /** Services of a cluster in the order of their names, inactive ones included. */
     public Stream<Service> servicesOf(String cluster) {
         return services()

@@ -29,6 +29,7 @@ public final class EcsState {
                 .reply("protected", EcsReply.Protected.class)
                 .reply("taskset", EcsReply.TaskSetMade.class)
                 .onRestore(EcsState::endSessions)
+                .onCommit(FargatePoolSync::run)
                 .deduplicate(
                         EcsCommand.class,
                         (tx, once) -> new CallEdits(Transaction.of(tx)).once(once));

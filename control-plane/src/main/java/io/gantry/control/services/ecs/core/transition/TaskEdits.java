@@ -143,14 +143,15 @@ final class TaskEdits {
         }
         Worker worker = edit.workerRows().get(start.worker());
         if (worker == null
-                || !worker.cluster().equals(cluster)
+                || !edit.before.serves(worker, cluster, launch.launchType())
                 || !isServed(cluster, launch, start, worker)
                 || !gates(cluster).gate().opens(worker)
-                || Fit.refusal(kept(worker, launch, service), launch.footprint()) != null
+                || Fit.refusal(kept(cluster, worker, launch, service), launch.footprint()) != null
                 || Constraints.of(launch).refusal(worker, launch.group()) != null) {
             return false;
         }
         return put(
+                cluster,
                 worker,
                 definition,
                 launch,
@@ -174,6 +175,7 @@ final class TaskEdits {
             return false;
         }
         return put(
+                worker.cluster(),
                 worker,
                 need.definition().key(),
                 launch,
@@ -198,6 +200,7 @@ final class TaskEdits {
 
     /** Puts a task on a worker that was found to have room for it. */
     private boolean put(
+            String cluster,
             Worker worker,
             TaskDefinitionKey definition,
             Launch launch,
@@ -211,7 +214,7 @@ final class TaskEdits {
         }
         var origin =
                 new TaskOrigin(
-                        worker.cluster(),
+                        cluster,
                         definition,
                         worker.id(),
                         launch.footprint(),
@@ -237,15 +240,15 @@ final class TaskEdits {
     }
 
     /** What of a worker is left for a task: daemons come before all others. */
-    private Worker kept(Worker worker, Launch launch, @Nullable Service service) {
+    private Worker kept(String cluster, Worker worker, Launch launch, @Nullable Service service) {
         if (service != null && service.daemon()) {
             return worker;
         }
-        Worker left = DaemonNeed.kept(edit.before, gates(worker.cluster()).needs(), worker);
+        Worker left = DaemonNeed.kept(edit.before, gates(cluster).needs(), worker);
         int priority =
                 Priority.of(
                         service == null ? launch.tags() : service.tags(),
-                        edit.clusterRows().get(worker.cluster()));
+                        edit.clusterRows().get(cluster));
         return Claims.kept(left, launch.group(), priority, edit.nowMillis);
     }
 

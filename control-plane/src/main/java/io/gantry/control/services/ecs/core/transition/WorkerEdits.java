@@ -11,12 +11,12 @@ import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWor
 import io.gantry.control.services.ecs.core.command.InstanceCommand.RegisterWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.SetWorkerStatus;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskOf;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.state.WorkerOf;
 import io.gantry.control.services.ecs.core.state.WorkerRegistration;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -165,18 +165,14 @@ final class WorkerEdits {
             return Transaction.refused(
                     Cause.INVALID_PARAMETER, "The specified container instance does not exist.");
         }
-        List<Task> alive = edit.before.aliveOn(worker.id()).toList();
-        if (!deregister.force() && alive.stream().anyMatch(Task::wanted)) {
+        Stream<Task> alive =
+                FargatePool.statesOf(edit.tx.before(), worker.id()).stream()
+                        .flatMap(state -> state.aliveOn(worker.id()));
+        if (!deregister.force() && alive.anyMatch(Task::wanted)) {
             return Transaction.refused(
                     Cause.INVALID_PARAMETER, "Found running tasks on the instance.");
         }
-        var tasks = edit.tasks();
-        for (Task task : alive) {
-            tasks.giveUp(
-                    edit.task(task.id()),
-                    "UserInitiated",
-                    "Container instance deregistration forced by user");
-        }
+        giveUpTasks(worker.id());
         edit.managed().claimed(worker);
         edit.workerRows().put(worker.id(), edit.worker(worker.id()).deregistered(edit.nowMillis));
         edit.fleet().left(worker);
@@ -184,6 +180,17 @@ final class WorkerEdits {
         edit.touch(worker.id());
         edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_WORKER, worker.id());
         return Transaction.done();
+    }
+
+    /** Counts the tasks of a deregistered container instance as stopped. */
+    void giveUpTasks(WorkerId worker) {
+        var tasks = edit.tasks();
+        for (Task task : edit.before.aliveOn(worker).toList()) {
+            tasks.giveUp(
+                    edit.task(task.id()),
+                    "UserInitiated",
+                    "Container instance deregistration forced by user");
+        }
     }
 
     /** Removes an inactive machine once nothing refers to it any more. */

@@ -1,0 +1,140 @@
+package io.gantry.control.services.ecs.core.state;
+
+import io.gantry.common.model.HostPort;
+import io.gantry.common.model.Resources;
+import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which workers form the Fargate pool, and who may use them.
+ *
+ * <p>The pool consists of workers of the home account and region. Clusters there use their rows
+ * directly. Each other account and region gets a <em>proxy</em> row for each worker that it may
+ * use. A proxy has the worker's id, counts only the local tasks, and has as its total what the
+ * tasks of all others leave free. The worker's own row reserves the resources of all tasks.
+ */
+public final class FargatePool {
+    /** The attribute by which a worker joins: {@code containers} or {@code processes}. */
+    public static final String ATTRIBUTE = "gantry.fargate-pool";
+
+    /** Followed by an account id, the attribute that opens a worker to that account. */
+    public static final String ACCOUNT_ATTRIBUTE = "gantry.fargate-pool.account.";
+
+    /** The cluster of proxies. No cluster of a user has a colon in its name. */
+    public static final String PROXY_CLUSTER = "fargate:pool";
+
+    private static final int LEVEL = 2;
+    private static final String CONTAINERS = "containers";
+
+    private FargatePool() {}
+
+    public static boolean isProxy(Worker worker) {
+        return worker.cluster().equals(PROXY_CLUSTER);
+    }
+
+    /** Whether a worker or proxy runs the Fargate tasks of any cluster in its state. */
+    public static boolean contains(View view, Worker worker) {
+        String kind = worker.attributes().get(ATTRIBUTE);
+        return view.level() >= LEVEL && (CONTAINERS.equals(kind) || "processes".equals(kind));
+    }
+
+    /** Whether an account may use a worker. Another account's tasks never run as processes. */
+    public static boolean admits(View home, Worker worker, String account) {
+        InstallationIdentity realm = home.realm();
+        if (realm == null || worker.status() == Worker.Status.INACTIVE || !contains(home, worker)) {
+            return false;
+        }
+        return realm.account().equals(account)
+                || (CONTAINERS.equals(worker.attributes().get(ATTRIBUTE))
+                        && worker.attributes().containsKey(ACCOUNT_ATTRIBUTE + account));
+    }
+
+    /** The given state, then those of the other accounts and regions with a proxy of a worker. */
+    public static List<ClusterState> statesOf(State state, WorkerId worker) {
+        var states = new ArrayList<>(List.of(ClusterState.of(state)));
+        state.regions()
+                .forEach(
+                        (region, there) -> {
+                            if (there.get(EcsTables.WORKERS, worker) != null) {
+                                states.add(ClusterState.of(state.in(region)));
+                            }
+                        });
+        return states;
+    }
+
+    /**
+     * The proxy that represents a worker.
+     *
+     * @param known the current proxy, or null
+     * @param admitted false if the proxy remains only for the tasks that it has
+     */
+    public static Worker proxy(Worker worker, @Nullable Worker known, boolean admitted) {
+        WorkerLoad local = known == null ? WorkerLoad.NONE : known.load();
+        WorkerLoad others = exchanged(worker.load(), local, WorkerLoad.NONE);
+        var attributes = new TreeMap<>(worker.attributes());
+        if (!admitted) {
+            attributes.remove(ATTRIBUTE);
+        }
+        var total =
+                new Resources(
+                        Math.max(0, worker.total().cpuUnits() - others.used().cpuUnits()),
+                        Math.max(0, worker.total().memoryMib() - others.used().memoryMib()));
+        List<HostPort> reserved =
+                Stream.concat(worker.reservedPorts().stream(), others.usedPorts().stream())
+                        .toList();
+        var registration =
+                new WorkerRegistration(
+                        attributes,
+                        List.of(),
+                        total,
+                        reserved,
+                        worker.registeredAtMillis(),
+                        null,
+                        List.of());
+        return new Worker(
+                worker.id(),
+                PROXY_CLUSTER,
+                worker.status(),
+                registration,
+                local,
+                worker.link(),
+                1,
+                worker.interruptAtMillis(),
+                List.of(),
+                worker.drain());
+    }
+
+    /** Updates a worker's reservations after the load of one of its proxies has changed. */
+    public static Worker charged(Worker worker, @Nullable Worker before, Worker after) {
+        WorkerLoad old = before == null ? WorkerLoad.NONE : before.load();
+        if (old.used().equals(after.used()) && old.usedPorts().equals(after.usedPorts())) {
+            return worker;
+        }
+        return new Worker(
+                worker.id(),
+                worker.cluster(),
+                worker.status(),
+                worker.registration(),
+                exchanged(worker.load(), old, after.load()),
+                worker.link(),
+                worker.version() + 1,
+                worker.interruptAtMillis(),
+                worker.claims(),
+                worker.drain());
+    }
+
+    private static WorkerLoad exchanged(WorkerLoad load, WorkerLoad removed, WorkerLoad added) {
+        var ports = new ArrayList<>(load.usedPorts());
+        removed.usedPorts().forEach(ports::remove);
+        ports.addAll(added.usedPorts());
+        Resources used = load.used().plus(added.used()).minus(removed.used());
+        return new WorkerLoad(used, ports, load.tasks(), load.usedGpus(), load.groups());
+    }
+}
