@@ -27,7 +27,8 @@ public final class AcsCodec {
                             AcsMessage.GantryInventoryMessage.class,
                             AcsMessage.GantryStreamMessage.class,
                             AcsMessage.GantryHeartbeatMessage.class,
-                            AcsMessage.GantryLeaseMessage.class));
+                            AcsMessage.GantryLeaseMessage.class,
+                            AcsMessage.GantryNetworkMessage.class));
 
     private AcsCodec() {}
 

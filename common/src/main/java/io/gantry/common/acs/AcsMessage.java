@@ -2,6 +2,7 @@ package io.gantry.common.acs;
 
 import static java.util.Objects.requireNonNull;
 
+import io.gantry.common.model.VpcNetwork;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -298,6 +299,17 @@ public sealed interface AcsMessage {
     record GantryLeaseMessage(long number) implements AcsMessage {
         /** The attribute of workers that end tasks whose lease is over, whatever happens. */
         public static final String CAPABILITY = "gantry.capability.lease";
+    }
+
+    /**
+     * Gantry's extension, server to agent: the full desired state of all VPCs in which the worker
+     * has tasks. Only for workers with the attribute {@link VpcNetwork#MODE_ATTRIBUTE}; it is not
+     * acknowledged.
+     */
+    record GantryNetworkMessage(List<VpcNetwork> vpcs) implements AcsMessage {
+        public GantryNetworkMessage {
+            vpcs = List.copyOf(vpcs);
+        }
     }
 
     /**

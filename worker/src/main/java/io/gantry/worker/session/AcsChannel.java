@@ -98,6 +98,7 @@ final class AcsChannel implements Link.Use {
             case AcsMessage.IAMRoleCredentialsMessage credentials -> credentials(credentials);
             case AcsMessage.GantryStreamMessage order -> parts.tasks().openStream(order);
             case AcsMessage.GantryLeaseMessage lease -> leases.received(lease);
+            case AcsMessage.GantryNetworkMessage(var vpcs) -> parts.tasks().updateNetworks(vpcs);
             case AcsMessage.StageUpdateMessage update -> nack(update.messageId(), UPDATES_DISABLED);
             case AcsMessage.PerformUpdateMessage update ->
                     nack(update.messageId(), UPDATES_DISABLED);

@@ -5,6 +5,7 @@ import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.TcsMessage.TaskHealth;
 import io.gantry.common.acs.TcsMessage.TaskMetric;
+import io.gantry.common.model.VpcNetwork;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -41,6 +42,9 @@ public interface WorkerTasks {
 
     /** Begins to carry a stream of a container; returns at once. */
     void openStream(GantryStreamMessage order);
+
+    /** Takes the desired state of the VPCs in which this worker has tasks; returns at once. */
+    default void updateNetworks(List<VpcNetwork> vpcs) {}
 
     /** The moment from which a lease counts whose heartbeat is sent now. */
     long leaseStamp();
