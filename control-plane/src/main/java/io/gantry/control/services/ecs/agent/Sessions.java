@@ -38,6 +38,8 @@ public final class Sessions implements Replica.Listener {
     private final Set<WorkerId> touched = ConcurrentHashMap.newKeySet();
     private final Map<TaskId, WorkerId> touchedTasks = new ConcurrentHashMap<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicBoolean networksChanged = new AtomicBoolean();
+    private volatile State lastApplied = State.EMPTY;
     private volatile int connections;
 
     public Sessions(
@@ -64,12 +66,21 @@ public final class Sessions implements Replica.Listener {
 
     @Override
     public void applied(State state, Changes changes) {
+        note(changes);
+        if (NetworkUpdates.changed(lastApplied, state)) {
+            networksChanged.set(true);
+            schedule();
+        }
+        lastApplied = state;
+    }
+
+    private void note(Changes changes) {
         for (Changes.Hint hint : changes.hints()) {
             if (hint instanceof DirtyKeys keys) {
                 note(keys);
             }
         }
-        changes.elsewhere().values().forEach(there -> applied(state, there));
+        changes.elsewhere().values().forEach(this::note);
     }
 
     private void note(DirtyKeys change) {
@@ -95,6 +106,9 @@ public final class Sessions implements Replica.Listener {
     private void lookAtTouched() {
         scheduled.set(false);
         var looking = new LinkedHashSet<WorkerSession>();
+        if (networksChanged.getAndSet(false)) {
+            looking.addAll(sessions.values());
+        }
         for (WorkerId worker : List.copyOf(touched)) {
             touched.remove(worker);
             WorkerSession session = sessions.get(worker);

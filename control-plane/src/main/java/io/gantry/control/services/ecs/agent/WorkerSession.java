@@ -64,6 +64,7 @@ final class WorkerSession {
     private final Consumer<WorkerSession> onClosed;
     private final Orders orders = new Orders();
     private final CredentialPushes pushes = new CredentialPushes();
+    private final NetworkUpdates networks = new NetworkUpdates();
     private final Messages messages;
     private long silentNanos;
     private long watchedNanos;
@@ -217,6 +218,11 @@ final class WorkerSession {
             return;
         }
         WorkerStates states = WorkerStates.of(state.state(), worker);
+        // Before the payloads, so that a task's rules are in place when it starts.
+        AcsMessage network = networks.next(states, row);
+        if (network != null) {
+            agent.send(network);
+        }
         List<Task> alive = complete ? List.of() : states.alive().toList();
         if (!complete) {
             orders.touchAll(alive);

@@ -270,8 +270,8 @@ class TaskDefinitionRulesTest {
     void whatIsNotActedOnIsRefusedByName() {
 
         refused(
-                "'ephemeralStorage'",
-                request(container("m")).ephemeralStorage(e -> e.sizeInGiB(21)));
+                "EphemeralStorage size should be at least 21",
+                request(container("m")).ephemeralStorage(e -> e.sizeInGiB(20)));
         refused("'enableFaultInjection'", request(container("m")).enableFaultInjection(true));
         refused(
                 "operatingSystemFamily' with value",

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api.definition;
 
+import io.gantry.control.services.ecs.api.common.ApiErrors;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -7,6 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.EcsException;
+import software.amazon.awssdk.services.ecs.model.EphemeralStorage;
 import software.amazon.awssdk.services.ecs.model.LinuxParameters;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
@@ -20,6 +22,8 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
  */
 public final class FargateRules {
     private static final int GIB = 1_024;
+    private static final int MIN_STORAGE_GIB = 21;
+    private static final int MAX_STORAGE_GIB = 200;
     private static final int LONGEST_TIMEOUT_SECONDS = 120;
     private static final int LEAST_START_SECONDS = 2;
 
@@ -58,6 +62,18 @@ public final class FargateRules {
         if (complaint != null) {
             throw error.apply(complaint);
         }
+    }
+
+    /** Validates the size of a task's storage. It is only stored: tasks share the worker's disk. */
+    static @Nullable EphemeralStorage checkStorage(@Nullable EphemeralStorage storage) {
+        Integer size = storage == null ? null : storage.sizeInGiB();
+        if (size != null && size < MIN_STORAGE_GIB) {
+            throw ApiErrors.client("EphemeralStorage size should be at least " + MIN_STORAGE_GIB);
+        }
+        if (size != null && size > MAX_STORAGE_GIB) {
+            throw ApiErrors.client("EphemeralStorage size should be at most " + MAX_STORAGE_GIB);
+        }
+        return storage;
     }
 
     /** Why tasks of the definition cannot run on Fargate; null if they can. */

@@ -42,6 +42,7 @@ public final class TaskDefinitionRules {
                     "pidMode",
                     "ipcMode",
                     "runtimePlatform",
+                    "ephemeralStorage",
                     "placementConstraints");
 
     private final RegisterTaskDefinitionRequest request;
@@ -165,6 +166,7 @@ public final class TaskDefinitionRules {
                         .pidMode(request.pidMode())
                         .ipcMode(request.ipcMode())
                         .runtimePlatform(request.runtimePlatform())
+                        .ephemeralStorage(FargateRules.checkStorage(request.ephemeralStorage()))
                         .enableFaultInjection(request.enableFaultInjection());
         if (request.hasRequiresCompatibilities()) {
             builder.requiresCompatibilities(request.requiresCompatibilities());
