@@ -236,6 +236,7 @@ public record AcsTask(
         private @Nullable RoleCredentials executionRoleCredentials;
         private List<AcsContainer> containers = List.of();
         private List<AcsVolume> volumes = List.of();
+        private List<AcsNetworkInterface> elasticNetworkInterfaces = List.of();
         private List<Association> associations = List.of();
         private @Nullable Long leaseMillis;
 
@@ -306,6 +307,11 @@ public record AcsTask(
             return this;
         }
 
+        public Builder elasticNetworkInterfaces(List<AcsNetworkInterface> value) {
+            elasticNetworkInterfaces = value;
+            return this;
+        }
+
         public Builder associations(List<Association> value) {
             associations = value;
             return this;
@@ -342,7 +348,7 @@ public record AcsTask(
                     null,
                     containers,
                     volumes,
-                    List.of(),
+                    elasticNetworkInterfaces,
                     associations,
                     List.of(),
                     leaseMillis);

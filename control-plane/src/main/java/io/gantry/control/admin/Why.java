@@ -188,7 +188,7 @@ public record Why(Replica replica) implements OperatorCall {
                         state,
                         service.key().cluster(),
                         service.key().group(),
-                        row.footprint(),
+                        Launches.footprint(state, lane, row),
                         row.key(),
                         service.tags(),
                         lane);

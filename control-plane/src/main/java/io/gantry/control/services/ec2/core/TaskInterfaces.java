@@ -128,6 +128,17 @@ public final class TaskInterfaces {
         return created;
     }
 
+    /** Whether {@link #attach} would find the addresses that a request needs in a subnet. */
+    public static boolean hasAddress(
+            View view, String subnetId, Request request, @Nullable String publicRange) {
+        Resource<Subnet> subnet = SUBNETS.find(DefaultVpc.include(view), subnetId);
+        Cidr range = request.publicIp() && publicRange != null ? Cidr.parse(publicRange) : null;
+        return subnet != null
+                && AddressPools.nextPrivate(view, subnetId, Cidr.of(subnet.model().cidrBlock()))
+                        != null
+                && (range == null || AddressPools.nextPublic(view, range) != null);
+    }
+
     /** A new row, whose references prevent the deletion of the subnet and the groups. */
     public static Resource<TaskInterface> rowOf(TaskInterface created) {
         var references =

@@ -116,6 +116,7 @@ public final class Payloads {
                 .containers(containers(task, definition, digests))
                 .volumes(definition.volumes().stream().map(Payloads::volume).toList())
                 .associations(gpus(task))
+                .elasticNetworkInterfaces(NetworkPayloads.of(task))
                 .build();
     }
 

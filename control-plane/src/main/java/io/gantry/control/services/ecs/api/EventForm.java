@@ -82,7 +82,17 @@ public final class EventForm {
     }
 
     private Told task(EventId id, Task row) {
-        var task = tasks.of(row, false);
+        var described = tasks.of(row, false);
+        // Events have another name for the type of a network interface than the API.
+        var task =
+                described.attachments().isEmpty()
+                        ? described
+                        : described.toBuilder()
+                                .attachments(
+                                        described.attachments().stream()
+                                                .map(each -> each.toBuilder().type("eni").build())
+                                                .toList())
+                                .build();
         String type = "ECS Task State Change";
         return new Told(
                 type,

@@ -297,7 +297,7 @@ class ServicesTest {
                 "'serviceConnectConfiguration'",
                 r -> r.serviceConnectConfiguration(s -> s.enabled(true)));
         refused(
-                "'networkConfiguration'",
+                "Network Configuration is not valid",
                 r -> r.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets("s"))));
         refused(
                 "'deploymentController' with value",

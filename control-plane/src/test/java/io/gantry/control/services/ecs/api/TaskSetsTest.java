@@ -297,7 +297,7 @@ class TaskSetsTest {
                 "'serviceRegistries'",
                 () -> create(r -> r.serviceRegistries(s -> s.registryArn("x"))));
         invalid(
-                "'networkConfiguration'",
+                "Network Configuration is not valid",
                 () ->
                         create(
                                 r ->

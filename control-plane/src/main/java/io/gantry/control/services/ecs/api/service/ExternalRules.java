@@ -13,6 +13,7 @@ import software.amazon.awssdk.services.ecs.model.DeploymentController;
 import software.amazon.awssdk.services.ecs.model.DeploymentControllerType;
 import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 import software.amazon.awssdk.services.ecs.model.LaunchType;
+import software.amazon.awssdk.services.ecs.model.NetworkConfiguration;
 import software.amazon.awssdk.services.ecs.model.SchedulingStrategy;
 import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
@@ -180,6 +181,7 @@ final class ExternalRules {
                 .capacityProviderStrategy((List<CapacityProviderStrategyItem>) null)
                 .platformVersion(null)
                 .platformFamily(null)
+                .networkConfiguration((NetworkConfiguration) null)
                 .deploymentConfiguration(
                         d ->
                                 d.maximumPercent(configuration.maximumPercent())

@@ -31,6 +31,7 @@ final class ServiceRules {
                     "desiredCount",
                     "clientToken",
                     "launchType",
+                    "networkConfiguration",
                     "capacityProviderStrategy",
                     "platformVersion",
                     "deploymentConfiguration",
@@ -48,6 +49,7 @@ final class ServiceRules {
             Set.of(
                     "cluster",
                     "service",
+                    "networkConfiguration",
                     "capacityProviderStrategy",
                     "platformVersion",
                     "desiredCount",

@@ -10,6 +10,7 @@ import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.EcsRequest;
 import io.gantry.control.services.ecs.api.common.FallbackRules;
+import io.gantry.control.services.ecs.api.common.NetworkRules;
 import io.gantry.control.services.ecs.api.common.Placement;
 import io.gantry.control.services.ecs.api.common.Refs;
 import io.gantry.control.services.ecs.api.common.Tags;
@@ -87,7 +88,7 @@ public final class Services {
         var spec =
                 row == null
                         ? ExternalRules.bare(ServiceRules.spec(request, null, names.root()))
-                        : spec(request, cluster, row, names);
+                        : spec(state, request, cluster, row);
         quorum.accept(
                 new ServiceCommand.CreateService(
                         key,
@@ -103,12 +104,24 @@ public final class Services {
     }
 
     private static software.amazon.awssdk.services.ecs.model.Service spec(
-            CreateServiceRequest request, Cluster cluster, TaskDefinitionRow row, EcsArns names) {
+            ClusterState state,
+            CreateServiceRequest request,
+            Cluster cluster,
+            TaskDefinitionRow row) {
+        EcsArns names = EcsArns.of(state);
         Placement.checkTogether(row.definition(), request.placementConstraints());
         ServiceCapacity capacity = ServiceCapacity.of(request, cluster, row.definition());
         FallbackRules.check(request.tags(), GantryTag.Place.SERVICE, capacity.choice(), cluster);
-        return capacity.on(
-                ServiceRules.spec(request, names.taskDefinition(row.key()), names.root()));
+        return capacity
+                .on(ServiceRules.spec(request, names.taskDefinition(row.key()), names.root()))
+                .toBuilder()
+                .networkConfiguration(
+                        NetworkRules.check(
+                                state,
+                                request.networkConfiguration(),
+                                row.definition(),
+                                capacity.choice()))
+                .build();
     }
 
     private software.amazon.awssdk.services.ecs.model.Service describe(
@@ -154,11 +167,24 @@ public final class Services {
                 request.taskDefinition() == null
                         ? running
                         : refs.activeDefinition(state, request.taskDefinition()).key();
-        var capacity = ServiceCapacity.after(before, request, state.taskDefinitions().get(wanted));
+        TaskDefinitionRow row = state.taskDefinitions().get(wanted);
+        var capacity = ServiceCapacity.after(before, request, row);
+        var network =
+                row == null
+                        ? before.networkConfiguration()
+                        : NetworkRules.update(
+                                state,
+                                before.networkConfiguration(),
+                                request.networkConfiguration(),
+                                row.definition(),
+                                capacity.choice());
         var spec =
                 RebalancingRules.change(
                         capacity.on(
-                                ServiceRules.spec(before, request, names.taskDefinition(wanted))),
+                                ServiceRules.spec(before, request, names.taskDefinition(wanted))
+                                        .toBuilder()
+                                        .networkConfiguration(network)
+                                        .build()),
                         request.availabilityZoneRebalancing());
         boolean deploys =
                 service.external()

@@ -23,6 +23,7 @@ final class TaskSetRules {
                     "externalId",
                     "taskDefinition",
                     "launchType",
+                    "networkConfiguration",
                     "capacityProviderStrategy",
                     "platformVersion",
                     "scale",

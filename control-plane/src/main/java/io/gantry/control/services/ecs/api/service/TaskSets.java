@@ -8,6 +8,7 @@ import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.EcsRequest;
+import io.gantry.control.services.ecs.api.common.NetworkRules;
 import io.gantry.control.services.ecs.api.common.Placement;
 import io.gantry.control.services.ecs.api.common.Refs;
 import io.gantry.control.services.ecs.api.common.Tags;
@@ -78,6 +79,12 @@ public final class TaskSets {
                 TaskSet.builder()
                         .taskDefinition(names.taskDefinition(row.key()))
                         .externalId(request.externalId())
+                        .networkConfiguration(
+                                NetworkRules.check(
+                                        state,
+                                        request.networkConfiguration(),
+                                        row.definition(),
+                                        capacity.choice()))
                         .scale(TaskSetRules.scale(request.scale()))
                         .build();
         Reply reply =

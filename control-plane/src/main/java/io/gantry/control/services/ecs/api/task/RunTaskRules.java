@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.api.task;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.CapacityChoice;
 import io.gantry.control.services.ecs.api.common.Members;
+import io.gantry.control.services.ecs.api.common.NetworkRules;
 import io.gantry.control.services.ecs.api.common.Placement;
 import io.gantry.control.services.ecs.api.common.Tags;
 import io.gantry.control.services.ecs.api.definition.FargateRules;
@@ -11,6 +12,7 @@ import io.gantry.control.services.ecs.api.definition.Overrides;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Launch;
 import io.gantry.control.services.ecs.core.schedule.Constraints;
 import io.gantry.control.services.ecs.core.state.Cluster;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.GantryTag;
 import io.gantry.control.services.ecs.core.state.Overridden;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
@@ -44,6 +46,7 @@ final class RunTaskRules {
                     "enableExecuteCommand",
                     "group",
                     "launchType",
+                    "networkConfiguration",
                     "overrides",
                     "placementConstraints",
                     "placementStrategy",
@@ -69,11 +72,7 @@ final class RunTaskRules {
         }
         Placement.launchType(request.launchTypeAsString(), ApiErrors::invalid);
         ApiErrors.checkModel(request, ApiErrors::invalid);
-        if (!Members.isNothing(request.networkConfiguration())) {
-            throw ApiErrors.invalid(
-                    "Network Configuration is not valid for the given networkMode of this task"
-                            + " definition.");
-        }
+
         Members.refuseAllBut(SUPPORTED, request, "", ApiErrors::invalid);
         Placement.checkConstraints(request.placementConstraints());
         Placement.checkStrategies(request.placementStrategy());
@@ -119,6 +118,7 @@ final class RunTaskRules {
     }
 
     static Launch launch(
+            ClusterState state,
             RunTaskRequest request,
             String cluster,
             TaskDefinitionRow definition,
@@ -140,7 +140,13 @@ final class RunTaskRules {
                 Boolean.TRUE.equals(request.enableExecuteCommand()),
                 tags(request, cluster, definition),
                 Constraints.isDistinct(constraints),
-                Footprints.overridden(definition.footprint(), definition.definition(), overrides),
+                Footprints.overridden(definition.footprint(), definition.definition(), overrides)
+                        .in(
+                                NetworkRules.check(
+                                        state,
+                                        request.networkConfiguration(),
+                                        definition.definition(),
+                                        choice)),
                 null,
                 Constraints.expressions(constraints));
     }

@@ -5,6 +5,7 @@ import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.api.definition.Overrides;
 import io.gantry.control.services.ecs.core.capacity.Platform;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
 import io.gantry.control.services.ecs.core.state.Job;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Health;
@@ -39,6 +40,7 @@ public final class TaskView {
 
     public software.amazon.awssdk.services.ecs.model.Task of(Task task, boolean tagged) {
         Worker worker = state.workers().get(task.worker());
+        InterfaceAttachment attachment = task.attachment();
         List<String> containers = task.containers().stream().map(Task.Container::name).toList();
         var builder =
                 software.amazon.awssdk.services.ecs.model.Task.builder()
@@ -46,7 +48,8 @@ public final class TaskView {
                         .clusterArn(names.cluster(task.cluster()))
                         .taskDefinitionArn(names.taskDefinition(task.taskDefinition()))
                         .containerInstanceArn(names.instance(task.cluster(), task.worker()))
-                        .availabilityZone(attribute(worker, ZONE))
+                        .availabilityZone(
+                                attachment == null ? attribute(worker, ZONE) : attachment.zone())
                         .overrides(Overrides.shown(task.overrides(), containers))
                         .lastStatus(task.last().name())
                         .desiredStatus(task.desired().name())
@@ -66,7 +69,7 @@ public final class TaskView {
                         .platformVersion(task.provision().platformVersion())
                         .platformFamily(Platform.family(task.launchType(), definition(task)))
                         .version(task.version())
-                        .attachments(List.of())
+                        .attachments(AttachmentView.attachments(task))
                         .attributes(attributes(worker))
                         .healthStatus(health(task.health()))
                         .enableExecuteCommand(task.executeCommand())
@@ -161,7 +164,7 @@ public final class TaskView {
                         .exitCode(container.exitCode())
                         .reason(container.reason())
                         .networkBindings(container.bindings())
-                        .networkInterfaces(List.of())
+                        .networkInterfaces(AttachmentView.networkInterfaces(task))
                         .healthStatus(health(container.health()))
                         .gpuIds(task.gpus().get(container.name()));
         if (task.executeCommand()) {

@@ -4,12 +4,14 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Start;
 import io.gantry.control.services.ecs.core.schedule.DaemonGate;
 import io.gantry.control.services.ecs.core.schedule.Fit;
 import io.gantry.control.services.ecs.core.schedule.Plan;
 import io.gantry.control.services.ecs.core.schedule.Refusal;
+import io.gantry.control.services.ecs.core.schedule.SubnetSelector;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -88,6 +90,12 @@ final class DaemonPlan {
         Set<WorkerId> occupied = new HashSet<>();
         state.aliveOf(service.key()).map(Task::worker).forEach(occupied::add);
         var gate = DaemonGate.of(state, service.key().cluster());
+        var subnets =
+                new SubnetSelector(
+                        state,
+                        service.key().cluster(),
+                        Capacity.of(Launches.launchType(service.spec()), null),
+                        Launches.footprint(state, service, definition));
         var places = new ArrayList<WorkerId>();
         int most = Math.min(Reconciler.MAX_STARTS, census.startable());
         for (WorkerId id : wanted) {
@@ -99,6 +107,7 @@ final class DaemonPlan {
                     gate.opens(worker)
                             ? Fit.refusal(worker, definition.footprint())
                             : Refusal.Reason.DAEMON;
+            reason = reason == null ? subnets.refusal(worker) : reason;
             if (reason == null) {
                 places.add(id);
             } else {

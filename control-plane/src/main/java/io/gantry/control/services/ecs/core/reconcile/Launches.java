@@ -8,11 +8,13 @@ import io.gantry.control.services.ecs.core.schedule.Constraints;
 import io.gantry.control.services.ecs.core.schedule.ManagedNeed;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
+import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.ManagedDaemon;
 import io.gantry.control.services.ecs.core.state.ManagedRevision;
 import io.gantry.control.services.ecs.core.state.Provision;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.ServiceRevision;
 import io.gantry.control.services.ecs.core.state.Task.Container;
 import io.gantry.control.services.ecs.core.state.Task.Health;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
@@ -42,9 +44,24 @@ public final class Launches {
                 Boolean.TRUE.equals(spec.enableExecuteCommand()),
                 tags(service, definition),
                 Constraints.isDistinct(constraints),
-                definition.footprint(),
+                footprint(state, service, definition),
                 DisconnectPolicy.of(state, service),
                 Constraints.expressions(constraints));
+    }
+
+    /** What a task of the primary deployment takes, in the network of that deployment. */
+    public static Footprint footprint(
+            ClusterState state, Service service, TaskDefinitionRow definition) {
+        ServiceRevision revision =
+                service.external() || !service.course().staged()
+                        ? null
+                        : state.releases()
+                                .revisions()
+                                .get(
+                                        new ServiceRevision.Key(
+                                                service.key(), service.primary().number()));
+        var spec = revision == null ? service.spec() : revision.spec();
+        return definition.footprint().in(spec.networkConfiguration());
     }
 
     /** What the tasks of a managed daemon start with; where they go is said with each. */

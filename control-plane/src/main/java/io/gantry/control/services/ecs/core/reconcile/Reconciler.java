@@ -160,7 +160,7 @@ public final class Reconciler {
     private Demand demand(TaskDefinitionRow definition, int count) {
         return new Demand(
                 service.key().cluster(),
-                definition.footprint(),
+                Launches.footprint(state, service, definition),
                 count,
                 service.key().group(),
                 Constraints.all(definition.definition(), service.spec().placementConstraints()),

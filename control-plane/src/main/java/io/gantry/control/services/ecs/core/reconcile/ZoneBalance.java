@@ -4,7 +4,9 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.schedule.Constraints;
 import io.gantry.control.services.ecs.core.schedule.Fit;
+import io.gantry.control.services.ecs.core.schedule.SubnetSelector;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
@@ -77,9 +79,18 @@ public final class ZoneBalance {
                 worker ->
                         Fit.hasAttributes(worker, definition.footprint())
                                 && constraints.meets(worker);
+        Footprint footprint = Launches.footprint(state, service, definition);
         int room = Math.min(Reconciler.MAX_STARTS, service.maximum() - census.alive());
         return parts(service).stream()
-                .flatMap(part -> Stream.ofNullable(move(state, census, suits, part, room)))
+                .flatMap(
+                        part -> {
+                            var subnets =
+                                    new SubnetSelector(
+                                            state, service.key().cluster(), part, footprint);
+                            Predicate<Worker> usable =
+                                    suits.and(worker -> subnets.refusal(worker) == null);
+                            return Stream.ofNullable(move(state, census, usable, part, room));
+                        })
                 .findFirst()
                 .orElse(null);
     }

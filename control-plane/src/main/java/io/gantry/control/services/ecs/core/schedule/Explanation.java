@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.schedule;
 
 import io.gantry.common.model.HostPort;
+import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.services.ecs.core.schedule.Criterion.Avoid;
 import io.gantry.control.services.ecs.core.schedule.Criterion.PackCpu;
 import io.gantry.control.services.ecs.core.schedule.Criterion.PackMemory;
@@ -51,7 +52,7 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
         List<Criterion> criteria = Criterion.of(demand.strategies(), demand.preference().avoid());
         // Which of the equal ones chance would choose is of no interest here.
         var ranking = Ranking.forPlacing(criteria, new SplittableRandom(0));
-        var filter = new Filter(demand, DaemonGate.of(state, demand.cluster()));
+        var filter = new Filter(state, demand);
         var refused = new ArrayList<Worker>();
         state.eachWorkerFor(
                 demand.cluster(),
@@ -154,6 +155,11 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
                     "lacks the attributes "
                             + needed.attributes().stream()
                                     .filter(each -> !Fit.meets(worker, each))
+                                    .map(
+                                            each ->
+                                                    each.equals(VpcNetwork.MODE_ATTRIBUTE)
+                                                            ? each + " (it does not support awsvpc)"
+                                                            : each)
                                     .collect(Collectors.joining(", "));
             case DAEMON -> "does not run all of its managed daemons yet";
             case CONSTRAINT ->

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.schedule;
 
 import io.gantry.control.services.ecs.core.schedule.Refusal.Reason;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 import java.util.function.Function;
@@ -11,11 +12,14 @@ import org.jspecify.annotations.Nullable;
 final class Filter {
     private final List<Function<Worker, @Nullable Reason>> conditions;
 
-    Filter(Demand demand, DaemonGate gate) {
+    Filter(ClusterState state, Demand demand) {
+        var gate = DaemonGate.of(state, demand.cluster());
+        var subnets = SubnetSelector.of(state, demand);
         var constraints = Constraints.of(demand.constraints());
         this.conditions =
                 List.of(
                         worker -> Fit.unfit(worker, demand.footprint()),
+                        subnets::refusal,
                         worker -> gate.opens(worker) ? null : Reason.DAEMON,
                         worker -> constraints.refusal(worker, demand.group()),
                         worker -> Fit.noRoom(worker, demand.footprint()));

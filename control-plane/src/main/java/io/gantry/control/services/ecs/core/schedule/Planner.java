@@ -43,7 +43,7 @@ public final class Planner {
      * @param wanted workers of the state; one that comes twice is to get two
      */
     public static Plan at(ClusterState state, Demand demand, List<WorkerId> wanted) {
-        var filter = new Filter(demand, DaemonGate.of(state, demand.cluster()));
+        var filter = new Filter(state, demand);
         Map<WorkerId, Candidate> candidates = new HashMap<>();
         var places = new ArrayList<WorkerId>();
         var refusals = new ArrayList<Refusal>();
@@ -72,7 +72,7 @@ public final class Planner {
      * @param workers those that are not in the state any more have none
      */
     public static boolean hasRoom(ClusterState state, Demand demand, List<WorkerId> workers) {
-        var filter = new Filter(demand, DaemonGate.of(state, demand.cluster()));
+        var filter = new Filter(state, demand);
         List<DaemonNeed> daemons = DaemonNeed.in(state, demand.cluster());
         return workers.stream()
                 .flatMap(id -> Stream.ofNullable(state.workers().get(id)))

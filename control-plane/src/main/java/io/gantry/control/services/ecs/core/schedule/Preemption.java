@@ -104,6 +104,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         private final ClusterState state;
         private final Demand demand;
         private final Constraints constraints;
+        private final SubnetSelector subnets;
         private final List<DaemonNeed> daemons;
         private final RandomGenerator random;
         private final Map<String, Integer> importance = new HashMap<>();
@@ -112,6 +113,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
             this.state = state;
             this.demand = demand;
             this.constraints = Constraints.of(demand.constraints());
+            this.subnets = SubnetSelector.of(state, demand);
             this.daemons = DaemonNeed.in(state, demand.cluster());
             this.random = random;
         }
@@ -142,6 +144,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         boolean wouldDo(Worker worker) {
             Reason unfit = Fit.unfit(worker, demand.footprint());
             return unfit == null
+                    && subnets.refusal(worker) == null
                     && constraints.refusal(worker, demand.group()) == null
                     && demand.footprint().resources().fitsIn(worker.total())
                     && demand.footprint().gpus() <= worker.gpus().size();

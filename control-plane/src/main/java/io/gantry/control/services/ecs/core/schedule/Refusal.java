@@ -10,6 +10,13 @@ public record Refusal(WorkerId worker, Reason reason) {
         INACTIVE("INACTIVE", "is not active"),
         AGENT("AGENT", "encountered error \"AGENT\""),
         ATTRIBUTE("ATTRIBUTE", "is missing an attribute required by your task"),
+        SUBNET(
+                "MISSING",
+                "cannot attach a network interface, because a subnet or security group of your task no longer exists"),
+        LOCATION("LOCATION", "is not in the Availability Zone of any subnet of your task"),
+        ADDRESS(
+                "RESOURCE:ENI",
+                "has no free IP address for your task in its subnets, or no free public address"),
         DAEMON("DAEMON", "does not run all of its daemons yet"),
         CONSTRAINT(
                 "MemberOf placement constraint unsatisfied.",

@@ -21,7 +21,7 @@ final class Search {
     Search(ClusterState state, Demand demand, RandomGenerator random) {
         this.state = state;
         this.demand = demand;
-        this.filter = new Filter(demand, DaemonGate.of(state, demand.cluster()));
+        this.filter = new Filter(state, demand);
         this.ranking =
                 Ranking.forPlacing(
                         Criterion.of(demand.strategies(), demand.preference().avoid()), random);

@@ -3,6 +3,9 @@ package io.gantry.control.services.ecs.core.state;
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.AwsVpcConfiguration;
+import software.amazon.awssdk.services.ecs.model.NetworkConfiguration;
 
 /**
  * What one task takes of the machine that it is placed on.
@@ -13,9 +16,14 @@ import java.util.List;
  * @param attributes names of attributes that the machine must have, or {@code name=value} for what
  *     it must not say otherwise
  * @param gpus how many GPUs its containers need together
+ * @param network the subnets and groups for its network interface; null unless it uses awsvpc
  */
 public record Footprint(
-        Resources resources, List<HostPort> ports, List<String> attributes, int gpus) {
+        Resources resources,
+        List<HostPort> ports,
+        List<String> attributes,
+        int gpus,
+        @Nullable AwsVpcConfiguration network) {
     public Footprint {
         ports = List.copyOf(ports);
         attributes = List.copyOf(attributes);
@@ -24,5 +32,18 @@ public record Footprint(
     /** What a task without GPUs takes. */
     public Footprint(Resources resources, List<HostPort> ports, List<String> attributes) {
         this(resources, ports, attributes, 0);
+    }
+
+    /** What a task without a network interface takes. */
+    public Footprint(Resources resources, List<HostPort> ports, List<String> attributes, int gpus) {
+        this(resources, ports, attributes, gpus, null);
+    }
+
+    /** The same with a network interface; unchanged if the configuration is null. */
+    public Footprint in(@Nullable NetworkConfiguration configuration) {
+        return configuration == null
+                ? this
+                : new Footprint(
+                        resources, ports, attributes, gpus, configuration.awsvpcConfiguration());
     }
 }

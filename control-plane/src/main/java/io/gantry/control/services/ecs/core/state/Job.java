@@ -226,7 +226,8 @@ public record Job(
                         ask.executeCommand(),
                         Map.of(),
                         null,
-                        provision);
+                        provision,
+                        null);
         var created = new TaskTimes(turn.createdAtMillis(), 0, 0, 0, 0, 0, 0, 0);
         var begin =
                 new TaskProgress(

@@ -168,6 +168,11 @@ public record Task(
         return origin.gpus();
     }
 
+    /** Its network interface, also after it was released; null unless it uses awsvpc. */
+    public @Nullable InterfaceAttachment attachment() {
+        return origin.attachment();
+    }
+
     public boolean executeCommand() {
         return origin.executeCommand();
     }

@@ -18,6 +18,7 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
  * @param gpus ids of the GPUs that it has to itself, by the name of the container
  * @param loss when it is given up because nothing is heard of its worker; null for never
  * @param provision its capacity beyond the launch type; null for nothing special
+ * @param attachment its network interface; null unless it uses awsvpc
  */
 public record TaskOrigin(
         String cluster,
@@ -33,7 +34,8 @@ public record TaskOrigin(
         boolean executeCommand,
         Map<String, List<String>> gpus,
         @Nullable DisconnectPolicy loss,
-        @Nullable Provision provision) {
+        @Nullable Provision provision,
+        @Nullable InterfaceAttachment attachment) {
     public TaskOrigin {
         var sorted = new TreeMap<String, List<String>>();
         gpus.forEach((container, ids) -> sorted.put(container, List.copyOf(ids)));
@@ -61,6 +63,7 @@ public record TaskOrigin(
                 executeCommand,
                 gpus,
                 loss,
-                provision);
+                provision,
+                attachment);
     }
 }

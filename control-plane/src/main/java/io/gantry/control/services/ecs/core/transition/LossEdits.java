@@ -60,6 +60,11 @@ final class LossEdits {
                         edit.task(task.id()),
                         CODE,
                         "Host (container instance " + task.worker() + ") lost.");
+        DisconnectPolicy loss = task.loss();
+        if (loss != null && !loss.kept()) {
+            // Its lease has expired.
+            edit.tasks().fenced(task);
+        }
     }
 
     /** A worker is back before some of its tasks have been replaced: they go on. */

@@ -31,7 +31,13 @@ final class ObservationEdits {
 
     private void observe(Observation seen) {
         Task before = edit.taskRows().get(seen.task());
-        if (before == null || !before.alive()) {
+        if (before == null) {
+            return;
+        }
+        if (!before.alive()) {
+            if (seen.status() == Status.STOPPED) {
+                edit.tasks().fenced(before);
+            }
             return;
         }
         Status status = seen.status() == null ? before.last() : seen.status();
@@ -134,6 +140,7 @@ final class ObservationEdits {
                         task,
                         "TerminationNotice",
                         "The container instance no longer knows of the task.");
+                tasks.fenced(task);
             }
         }
         return Transaction.done();

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.TaskId;
+import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
 import io.gantry.control.services.ecs.core.state.Deployment;
@@ -27,6 +28,11 @@ final class ServiceEventWriter {
         if (!started.isEmpty()) {
             write(key, "has started " + count(started.size()) + ": " + names(started) + ".");
         }
+        if (started.stream().map(edit::task).anyMatch(this::isEmulated)) {
+            complain(
+                    key,
+                    "runs tasks on a container instance that emulates awsvpc: their addresses are not routable and security groups are not enforced.");
+        }
         stopped.stream()
                 .filter(census::failing)
                 .map(task -> "(task " + task.id() + ") failed container health checks.")
@@ -38,6 +44,15 @@ final class ServiceEventWriter {
         if (complaint != null) {
             complain(key, complaint);
         }
+    }
+
+    private boolean isEmulated(Task task) {
+        return task.attachment() != null
+                && "emulated"
+                        .equals(
+                                edit.worker(task.worker())
+                                        .attributes()
+                                        .get(VpcNetwork.MODE_ATTRIBUTE));
     }
 
     /** Beyond ECS: less important tasks stop in favour of the service. */

@@ -19,6 +19,7 @@ import io.gantry.control.services.ecs.core.schedule.Fit;
 import io.gantry.control.services.ecs.core.schedule.Gpus;
 import io.gantry.control.services.ecs.core.schedule.ManagedNeed;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
+import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
 import io.gantry.control.services.ecs.core.state.Priority;
 import io.gantry.control.services.ecs.core.state.Provision;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** Changes to tasks. {@link #change} is the one place where a task's row changes. */
 final class TaskEdits {
     private final Transaction edit;
+    private final InterfaceEdits interfaces;
 
     /** Of the cluster where tasks were placed last, as a command places many in one. */
     private @Nullable Gates gates;
@@ -48,6 +50,7 @@ final class TaskEdits {
 
     TaskEdits(Transaction edit) {
         this.edit = edit;
+        this.interfaces = new InterfaceEdits(edit);
     }
 
     Reply run(RunTasks run) {
@@ -212,6 +215,10 @@ final class TaskEdits {
         if (gpus == null) {
             return false;
         }
+        InterfaceAttachment attachment = interfaces.attach(launch, start, worker);
+        if (attachment == null && launch.footprint().network() != null) {
+            return false;
+        }
         var origin =
                 new TaskOrigin(
                         cluster,
@@ -227,7 +234,8 @@ final class TaskEdits {
                         launch.executeCommand(),
                         gpus,
                         worker.leased() ? launch.loss() : null,
-                        start.provision());
+                        start.provision(),
+                        attachment);
         Worker host =
                 EvictionEdits.arrived(worker, launch.group())
                         .reserving(launch.footprint(), origin.gpuIds());
@@ -290,6 +298,13 @@ final class TaskEdits {
 
     /** Replaces a task's row and keeps everything that is counted from it in step. */
     void change(Task before, Task after) {
+        if (before.alive() && !after.alive()) {
+            interfaces.release(after);
+        }
+        replace(before, after);
+    }
+
+    private void replace(Task before, Task after) {
         boolean stops = before.alive() && !after.alive();
         Task next = stops ? edit.protections().ended(after) : after;
         store(before, next.counted(), edit.worker(after.worker()));
@@ -372,17 +387,25 @@ final class TaskEdits {
         }
     }
 
-    /** A task whose worker cannot tell any more: it counts as stopped from now on. */
+    /**
+     * A task whose worker cannot tell any more: it counts as stopped from now on. It may still run,
+     * so it keeps its address until {@link #fenced} or {@link #forget}.
+     */
     void giveUp(Task task, String code, String reason) {
         if (!task.alive()) {
             return;
         }
         var containers = task.containers().stream().map(Task.Container::stopped).toList();
         var times = task.times().givenUp(edit.nowMillis);
-        change(
+        replace(
                 task,
                 task.stopping(code, reason, edit.nowMillis)
                         .observed(Status.STOPPED, containers, times));
+    }
+
+    /** Releases the address of a task that was given up and is known to run no longer. */
+    void fenced(Task task) {
+        interfaces.release(task);
     }
 
     /** Removes all traces of a stopped task. */
@@ -391,6 +414,7 @@ final class TaskEdits {
         if (task == null || task.alive()) {
             return;
         }
+        interfaces.release(task);
         edit.taskRows().remove(id);
         removeFromOwners(task);
     }

@@ -1,0 +1,40 @@
+package io.gantry.control.services.ecs.agent;
+
+import io.gantry.common.acs.AcsNetworkInterface;
+import io.gantry.control.services.ec2.core.Cidr;
+import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
+import io.gantry.control.services.ecs.core.state.Task;
+import java.util.List;
+
+/** Describes the network interface of a task to its worker. */
+final class NetworkPayloads {
+    private NetworkPayloads() {}
+
+    /** Empty unless the task uses awsvpc. */
+    static List<AcsNetworkInterface> of(Task task) {
+        InterfaceAttachment attachment = task.attachment();
+        if (attachment == null) {
+            return List.of();
+        }
+        Cidr subnet = Cidr.of(attachment.subnetCidr());
+        String gateway = Cidr.format(subnet.first() + 1) + '/' + subnet.prefix();
+        return List.of(
+                new AcsNetworkInterface(
+                        null,
+                        attachment.macAddress(),
+                        null,
+                        attachment.id(),
+                        0,
+                        "default",
+                        null,
+                        null,
+                        null,
+                        List.of(new AcsNetworkInterface.Ipv4Address(attachment.privateIp(), true)),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        attachment.privateDnsName(),
+                        gateway,
+                        null));
+    }
+}
