@@ -9,6 +9,7 @@ import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.AccessDeniedException;
@@ -33,10 +34,11 @@ import software.amazon.awssdk.services.ecs.model.UpdateTaskProtectionRequest;
 
 /**
  * What tasks may do with the keys of their roles. There are no policies: a task may ask who it is
- * and protect itself, and nothing else. The keys of the account may do everything.
+ * and protect itself, and its execution role may write logs and read secrets. The keys of the account may do everything.
  */
 public final class TaskRoleRules implements Authorization {
     private static final String EVERYTHING = "*";
+    private static final Set<String> EXECUTION_ACTIONS = Set.of("logs:CreateLogGroup", "logs:CreateLogStream", "logs:PutLogEvents", "ssm:GetParameters", "secretsmanager:GetSecretValue");
     private final Replica replica;
 
     public TaskRoleRules(Replica replica) {
@@ -47,6 +49,9 @@ public final class TaskRoleRules implements Authorization {
     public void check(Identity identity, String service, String operation, SdkPojo request) {
         AssumedRole role = identity.role();
         if (role == null || service.equals("sts") || isOwnProtection(role, request)) {
+            return;
+        }
+        if (!role.application() && EXECUTION_ACTIONS.contains(service + ':' + operation)) {
             return;
         }
         String resource = resource(identity, request);
