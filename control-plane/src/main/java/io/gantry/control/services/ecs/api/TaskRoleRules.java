@@ -34,11 +34,18 @@ import software.amazon.awssdk.services.ecs.model.UpdateTaskProtectionRequest;
 
 /**
  * What tasks may do with the keys of their roles. There are no policies: a task may ask who it is
- * and protect itself, and its execution role may write logs and read secrets. The keys of the account may do everything.
+ * and protect itself, and its execution role may write logs and read secrets. The keys of the
+ * account may do everything.
  */
 public final class TaskRoleRules implements Authorization {
     private static final String EVERYTHING = "*";
-    private static final Set<String> EXECUTION_ACTIONS = Set.of("logs:CreateLogGroup", "logs:CreateLogStream", "logs:PutLogEvents", "ssm:GetParameters", "secretsmanager:GetSecretValue");
+    private static final Set<String> EXECUTION_ACTIONS =
+            Set.of(
+                    "logs:CreateLogGroup",
+                    "logs:CreateLogStream",
+                    "logs:PutLogEvents",
+                    "ssm:GetParameters",
+                    "secretsmanager:GetSecretValue");
     private final Replica replica;
 
     public TaskRoleRules(Replica replica) {
