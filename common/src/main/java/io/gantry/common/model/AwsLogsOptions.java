@@ -1,0 +1,156 @@
+package io.gantry.common.model;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of the awslogs log driver.
+ *
+ * @param eventStart matches the first line of each event; null if every line is an event
+ * @param maxBufferBytes null in blocking mode
+ * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_LogConfiguration.html">LogConfiguration</a>
+ */
+public record AwsLogsOptions(String group, String region, @Nullable String streamPrefix, boolean createGroup, @Nullable Pattern eventStart, @Nullable Long maxBufferBytes) {
+    public static final String DRIVER = "awslogs";
+    public static final String GROUP = "awslogs-group";
+    public static final String REGION = "awslogs-region";
+    public static final String STREAM_PREFIX = "awslogs-stream-prefix";
+    private static final String CREATE_GROUP = "awslogs-create-group";
+    private static final String DATETIME_FORMAT = "awslogs-datetime-format";
+    private static final String MULTILINE_PATTERN = "awslogs-multiline-pattern";
+    private static final String MODE = "mode";
+    private static final String MAX_BUFFER_SIZE = "max-buffer-size";
+    public static final Set<String> NAMES = Set.of(GROUP, REGION, STREAM_PREFIX, CREATE_GROUP, DATETIME_FORMAT, MULTILINE_PATTERN, MODE, MAX_BUFFER_SIZE);
+
+    private static final int MAX_PATTERN_LENGTH = 1024;
+    private static final long MAX_PATTERN_EXPANSION = 100_000;
+    private static final Pattern REPETITION = Pattern.compile("(\\)?)\\{(?:\\d*,)?(\\d{1,4}),?\\}");
+    private static final Set<String> TRUE = Set.of("1", "t", "true");
+    private static final Set<String> FALSE = Set.of("", "0", "f", "false");
+    private static final String MONTHS = "January|February|March|April|May|June|July|August|September|October|November|December";
+
+    /**
+     * Parses the options of a log configuration.
+     *
+     * @throws IllegalArgumentException with a message that starts with the invalid option
+     */
+    public static AwsLogsOptions parse(Map<String, String> options) {
+        String prefix = options.getOrDefault(STREAM_PREFIX, "");
+        return new AwsLogsOptions(
+                matching(options, GROUP, "[.\\-_/#A-Za-z0-9]{1,512}", "a log group name of 1 to 512 letters, digits and . - _ / #"),
+                matching(options, REGION, "[a-z][a-z0-9-]{0,62}", "a region such as 'us-east-1'"),
+                prefix.isEmpty() ? null : matching(options, STREAM_PREFIX, "[^:*]{1,400}", "at most 400 characters without : and *"),
+                createGroup(options.getOrDefault(CREATE_GROUP, "")),
+                eventStart(options),
+                "non-blocking".equals(options.get(MODE)) ? maxBufferBytes(options) : null);
+    }
+
+    /** The name of a container's log stream; without a prefix, ECS uses the container's id. */
+    public String stream(String containerName, String taskArn, String runtimeId) {
+        String taskId = taskArn.substring(taskArn.lastIndexOf('/') + 1);
+        return streamPrefix == null ? runtimeId : streamPrefix + '/' + containerName + '/' + taskId;
+    }
+
+    private static String matching(Map<String, String> options, String name, String regex, String expected) {
+        String value = options.getOrDefault(name, "");
+        if (!Pattern.matches(regex, value)) {
+            throw invalid(name, expected, value);
+        }
+        return value;
+    }
+
+    private static boolean createGroup(String value) {
+        String lower = value.toLowerCase(Locale.ROOT);
+        if (!TRUE.contains(lower) && !FALSE.contains(lower)) {
+            throw invalid(CREATE_GROUP, "'true' or 'false'", value);
+        }
+        return TRUE.contains(lower);
+    }
+
+    private static long maxBufferBytes(Map<String, String> options) {
+        String size = options.containsKey(MAX_BUFFER_SIZE) ? matching(options, MAX_BUFFER_SIZE, "\\d{1,9}[bkmgBKMG]?", "a size such as '10m'") : "10m";
+        int unit = "bkmg".indexOf(Character.toLowerCase(size.charAt(size.length() - 1)));
+        return unit < 0 ? Long.parseLong(size) : Long.parseLong(size.substring(0, size.length() - 1)) << (10 * unit);
+    }
+
+    /** As in ECS, the datetime format takes precedence over the multiline pattern. */
+    private static @Nullable Pattern eventStart(Map<String, String> options) {
+        boolean datetime = !options.getOrDefault(DATETIME_FORMAT, "").isEmpty();
+        String name = datetime ? DATETIME_FORMAT : MULTILINE_PATTERN;
+        String value = options.getOrDefault(name, "");
+        if (value.isEmpty()) {
+            return null;
+        }
+        if (value.length() > MAX_PATTERN_LENGTH || expansion(value) > MAX_PATTERN_EXPANSION) {
+            throw new IllegalArgumentException("option '%s' is longer than %d characters or repeats groups too often.".formatted(name, MAX_PATTERN_LENGTH));
+        }
+        try {
+            return Pattern.compile(datetime ? datetimeRegex(value) : value);
+        } catch (PatternSyntaxException syntax) {
+            throw invalid(name, "a regular expression in RE2 syntax (" + syntax.getDescription() + ")", value);
+        }
+    }
+
+    /** An upper bound of the compiled size: RE2/J unrolls counted repetitions without a limit. */
+    private static double expansion(String regex) {
+        double atoms = regex.length();
+        double factor = 1;
+        var repetitions = REPETITION.matcher(regex);
+        while (repetitions.find()) {
+            int count = Math.max(1, Integer.parseInt(repetitions.group(2)));
+            if (repetitions.group(1).isEmpty()) {
+                atoms += count;
+            } else {
+                factor *= count;
+            }
+        }
+        return atoms * factor;
+    }
+
+    /** Text between the strftime codes is a regular expression, as in Docker's driver. */
+    private static String datetimeRegex(String format) {
+        var regex = new StringBuilder();
+        int at = 0;
+        while (at < format.length()) {
+            char next = format.charAt(at++);
+            if (next == '%' && at < format.length()) {
+                regex.append("(?:").append(codeRegex(format.charAt(at++), format)).append(')');
+            } else {
+                regex.append(next);
+            }
+        }
+        return regex.toString();
+    }
+
+    private static String codeRegex(char code, String format) {
+        return switch (code) {
+            case 'a' -> "Mon|Tue|Wed|Thu|Fri|Sat|Sun";
+            case 'A' -> "(?:Mon|Tues|Wednes|Thurs|Fri|Satur|Sun)day";
+            case 'w' -> "[0-6]";
+            case 'd' -> "0[1-9]|[12]\\d|3[01]";
+            case 'b' -> MONTHS.replaceAll("(\\w{3})\\w*", "$1");
+            case 'B' -> MONTHS;
+            case 'm' -> "0[1-9]|1[0-2]";
+            case 'Y' -> "\\d{4}";
+            case 'y' -> "\\d{2}";
+            case 'H' -> "[01]\\d|2[0-3]";
+            case 'I' -> "0\\d|1[0-2]";
+            case 'p' -> "[AP]M";
+            case 'M', 'S' -> "[0-5]\\d";
+            case 'f' -> "\\d{6}";
+            case 'L' -> "\\.\\d{3}";
+            case 'z' -> "[+-]\\d{4}";
+            case 'Z' -> "[A-Z]{1,4}T";
+            case 'j' -> "[0-3]\\d\\d";
+            default -> throw invalid(DATETIME_FORMAT, "a format without the unknown code %" + code, format);
+        };
+    }
+
+    private static IllegalArgumentException invalid(String name, String expected, String value) {
+        return new IllegalArgumentException("option '%s' must be %s: '%s'.".formatted(name, expected, value));
+    }
+}

@@ -1,0 +1,101 @@
+package io.gantry.worker.logs;
+
+import io.gantry.worker.runtime.OtherEnd.Output;
+import io.gantry.worker.runtime.OutputReader;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Collects a container's output into batches of events, and reconnects after a failed read. */
+final class BatchReader implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(BatchReader.class);
+    private static final Duration BATCH_INTERVAL = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration MULTILINE_TIMEOUT = Duration.ofMillis(800);
+    private static final Duration RECONNECT_DELAY = Duration.ofMillis(500);
+
+    private final Source source;
+    private final EventSplitter splitter;
+    private @Nullable OutputReader reader;
+    private long lastChunkNanos = System.nanoTime();
+    private boolean failing;
+    private boolean ended;
+
+    /** Opens the container's output at a position. */
+    interface Source {
+        OutputReader open(Map<Output, OutputReader.Position> from) throws IOException;
+    }
+
+    BatchReader(Source source, EventSplitter splitter) {
+        this.source = source;
+        this.splitter = splitter;
+    }
+
+    /** The events of the next interval; returns early with a full batch or at the end. */
+    List<LogEvent> next() throws InterruptedException {
+        List<LogEvent> events = new ArrayList<>();
+        long bytes = 0;
+        long deadline = System.nanoTime() + BATCH_INTERVAL.toNanos();
+        try {
+            while (!ended && bytes < LogEvent.MAX_BATCH_BYTES && System.nanoTime() - deadline < 0) {
+                for (LogEvent event : poll()) {
+                    events.add(event);
+                    bytes += event.size();
+                }
+            }
+            failing = false;
+        } catch (IOException | RuntimeException failure) {
+            if (!failing) {
+                log.atWarn().addKeyValue("error", failure.getMessage()).log("cannot read container output, retrying");
+            }
+            failing = true;
+            close();
+            Thread.sleep(RECONNECT_DELAY);
+        }
+        return events;
+    }
+
+    private List<LogEvent> poll() throws IOException, InterruptedException {
+        OutputReader open = reader;
+        if (open == null) {
+            open = source.open(splitter.state().positions());
+            reader = open;
+        }
+        OutputReader.Chunk chunk = open.poll(POLL_INTERVAL);
+        if (chunk != null) {
+            lastChunkNanos = System.nanoTime();
+            return splitter.accept(chunk);
+        }
+        if (open.ended()) {
+            ended = true;
+            return splitter.finish();
+        }
+        return System.nanoTime() - lastChunkNanos < MULTILINE_TIMEOUT.toNanos() ? List.of() : splitter.flush();
+    }
+
+    boolean ended() {
+        return ended;
+    }
+
+    EventSplitter.State state() {
+        return splitter.state();
+    }
+
+    @Override
+    public void close() {
+        OutputReader open = reader;
+        reader = null;
+        try {
+            if (open != null) {
+                open.close();
+            }
+        } catch (IOException failure) {
+            log.atDebug().setCause(failure).log("container output not closed");
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.gantry.worker.logs;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Ships a container's output from its checkpoint until the container exits. Single use. */
+final class LogShipper {
+    private static final Logger log = LoggerFactory.getLogger(LogShipper.class);
+    private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(100);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(5);
+
+    /** Buffers are on the worker's heap, whatever size a task definition asks for. */
+    private static final long MAX_BUFFER_BYTES = 32L << 20;
+
+    private final LogStream stream;
+    private final BatchReader.Source source;
+    private final Path file;
+    private final Deque<Checkpoint> unsent = new ArrayDeque<>();
+    private long unsentBytes;
+    private long nextOffset;
+
+    /** How many events of the first unsent batch the server has acknowledged. */
+    private int acknowledged;
+
+    private boolean checkpointed;
+    private long dropped;
+    private long droppedReported;
+
+    LogShipper(LogStream stream, BatchReader.Source source, Path file) {
+        this.stream = stream;
+        this.source = source;
+        this.file = file;
+    }
+
+    /**
+     * Returns once the container has exited and all its output is shipped or dropped.
+     *
+     * @return the number of dropped events
+     * @throws IOException if the checkpoint cannot be read
+     */
+    long run() throws IOException, InterruptedException {
+        Checkpoint saved = Checkpoint.read(file);
+        nextOffset = saved.offset();
+        enqueue(saved.events(), saved.state());
+        checkpointed = true;
+        try (var reader = new BatchReader(source, new EventSplitter(stream.options().eventStart(), saved.state()))) {
+            while (!unsent.isEmpty() || !reader.ended()) {
+                if (!unsent.isEmpty()) {
+                    sendWithRetries(reader);
+                    continue;
+                }
+                List<LogEvent> events = reader.next();
+                if (!events.isEmpty()) {
+                    enqueue(events, reader.state());
+                }
+            }
+            // An empty batch records that nothing is left to send.
+            enqueue(List.of(), reader.state());
+            sendWithRetries(reader);
+        } finally {
+            reportDrops();
+        }
+        return dropped;
+    }
+
+    private void enqueue(List<LogEvent> events, EventSplitter.State state) {
+        var batch = new Checkpoint(nextOffset, List.copyOf(events), state);
+        unsent.add(batch);
+        unsentBytes += batch.size();
+        nextOffset = batch.endOffset();
+    }
+
+    private void sendWithRetries(BatchReader reader) throws InterruptedException {
+        Duration delay = MIN_RETRY_DELAY;
+        while (true) {
+            try {
+                sendFirst();
+                return;
+            } catch (IOException | RuntimeException failure) {
+                if (delay.equals(MIN_RETRY_DELAY)) {
+                    log.atWarn().addKeyValue("group", stream.options().group()).addKeyValue("stream", stream.name()).addKeyValue("error", failure.getMessage()).log("cannot ship logs, retrying");
+                }
+            }
+            backOff(delay, reader);
+            delay = Duration.ofMillis(Math.min(2 * delay.toMillis(), MAX_RETRY_DELAY.toMillis()));
+        }
+    }
+
+    private void sendFirst() throws IOException, InterruptedException {
+        Checkpoint batch = unsent.getFirst();
+        if (!checkpointed) {
+            batch.write(file);
+            checkpointed = true;
+        }
+        List<LogEvent> events = batch.events();
+        while (acknowledged < events.size()) {
+            List<LogEvent> request = LogEvent.firstRequest(events.subList(acknowledged, events.size()));
+            try {
+                stream.put(batch.offset() + acknowledged, request);
+            } catch (LogsException error) {
+                if (!error.is("InvalidParameterException")) {
+                    throw error;
+                }
+                log.atWarn().addKeyValue("stream", stream.name()).addKeyValue("error", error.getMessage()).log("log events rejected");
+                dropped += request.size();
+            }
+            acknowledged += request.size();
+        }
+        unsentBytes -= unsent.removeFirst().size();
+        acknowledged = 0;
+        checkpointed = false;
+    }
+
+    /** In non-blocking mode, reading continues and events beyond the buffer are dropped. */
+    private void backOff(Duration delay, BatchReader reader) throws InterruptedException {
+        long deadline = System.nanoTime() + delay.toNanos();
+        Long configured = stream.options().maxBufferBytes();
+        while (configured != null && !reader.ended() && System.nanoTime() - deadline < 0) {
+            List<LogEvent> events = reader.next();
+            long free = Math.min(configured, MAX_BUFFER_BYTES) - unsentBytes;
+            int kept = 0;
+            while (kept < events.size() && events.get(kept).size() <= free) {
+                free -= events.get(kept++).size();
+            }
+            if (kept > 0) {
+                enqueue(events.subList(0, kept), reader.state());
+            }
+            dropped += events.size() - kept;
+        }
+        reportDrops();
+        Thread.sleep(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+    }
+
+    private void reportDrops() {
+        if (dropped > droppedReported) {
+            log.atWarn().addKeyValue("group", stream.options().group()).addKeyValue("stream", stream.name()).addKeyValue("dropped", dropped - droppedReported).log("log events dropped");
+            droppedReported = dropped;
+        }
+    }
+}
