@@ -19,6 +19,9 @@ import io.gantry.worker.fence.Fence;
 import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.fence.Guard;
 import io.gantry.worker.journal.Journal;
+import io.gantry.worker.logs.AwsLogsRuntime;
+import io.gantry.worker.logs.LogCredentials;
+import io.gantry.worker.logs.LogsClient;
 import io.gantry.worker.lookup.Lookups;
 import io.gantry.worker.process.ProcessRuntime;
 import io.gantry.worker.runtime.ContainerNeeds;
@@ -65,6 +68,10 @@ public final class WorkerAgent implements AutoCloseable {
                             .setWorkerPoolSize(1)
                             .setInternalBlockingPoolSize(1));
     private final VertxTransport transport = new VertxTransport(vertx);
+
+    /** Has its own connections, so that logs never delay state reports. */
+    private final VertxTransport logsTransport = new VertxTransport(vertx);
+
     private final WorkerConfig config;
     private final Journal journal;
     private final CredentialStore credentials = new CredentialStore();
@@ -127,7 +134,15 @@ public final class WorkerAgent implements AutoCloseable {
     private void begin() {
         InjectedEnvironment injected =
                 endpoints == null ? InjectedEnvironment.NONE : endpoints::environment;
-        ContainerRuntime containers = runtime(injected, this::post);
+        ContainerRuntime containers =
+                new AwsLogsRuntime(
+                        events -> runtime(injected, events),
+                        this::post,
+                        journal::state,
+                        new LogsClient(logsTransport, config.endpoints()),
+                        new LogCredentials(
+                                credentials::get, accessKey(), this::containerInstanceArn),
+                        config.dataDirectory().resolve("awslogs"));
         runtime = containers;
         Path fenced = config.dataDirectory().toAbsolutePath().resolve("fence");
         Guard guard = containers.guard(fenced);
@@ -287,6 +302,7 @@ public final class WorkerAgent implements AutoCloseable {
             endpoints.close();
         }
         transport.close();
+        logsTransport.close();
         try {
             vertx.close()
                     .toCompletionStage()

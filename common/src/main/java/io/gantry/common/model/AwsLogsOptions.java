@@ -12,9 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param eventStart matches the first line of each event; null if every line is an event
  * @param maxBufferBytes null in blocking mode
- * @see <a href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_LogConfiguration.html">LogConfiguration</a>
+ * @see <a
+ *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_LogConfiguration.html">LogConfiguration</a>
  */
-public record AwsLogsOptions(String group, String region, @Nullable String streamPrefix, boolean createGroup, @Nullable Pattern eventStart, @Nullable Long maxBufferBytes) {
+public record AwsLogsOptions(
+        String group,
+        String region,
+        @Nullable String streamPrefix,
+        boolean createGroup,
+        @Nullable Pattern eventStart,
+        @Nullable Long maxBufferBytes) {
     public static final String DRIVER = "awslogs";
     public static final String GROUP = "awslogs-group";
     public static final String REGION = "awslogs-region";
@@ -24,14 +31,24 @@ public record AwsLogsOptions(String group, String region, @Nullable String strea
     private static final String MULTILINE_PATTERN = "awslogs-multiline-pattern";
     private static final String MODE = "mode";
     private static final String MAX_BUFFER_SIZE = "max-buffer-size";
-    public static final Set<String> NAMES = Set.of(GROUP, REGION, STREAM_PREFIX, CREATE_GROUP, DATETIME_FORMAT, MULTILINE_PATTERN, MODE, MAX_BUFFER_SIZE);
+    public static final Set<String> NAMES =
+            Set.of(
+                    GROUP,
+                    REGION,
+                    STREAM_PREFIX,
+                    CREATE_GROUP,
+                    DATETIME_FORMAT,
+                    MULTILINE_PATTERN,
+                    MODE,
+                    MAX_BUFFER_SIZE);
 
     private static final int MAX_PATTERN_LENGTH = 1024;
     private static final long MAX_PATTERN_EXPANSION = 100_000;
     private static final Pattern REPETITION = Pattern.compile("(\\)?)\\{(?:\\d*,)?(\\d{1,4}),?\\}");
     private static final Set<String> TRUE = Set.of("1", "t", "true");
     private static final Set<String> FALSE = Set.of("", "0", "f", "false");
-    private static final String MONTHS = "January|February|March|April|May|June|July|August|September|October|November|December";
+    private static final String MONTHS =
+            "January|February|March|April|May|June|July|August|September|October|November|December";
 
     /**
      * Parses the options of a log configuration.
@@ -41,9 +58,19 @@ public record AwsLogsOptions(String group, String region, @Nullable String strea
     public static AwsLogsOptions parse(Map<String, String> options) {
         String prefix = options.getOrDefault(STREAM_PREFIX, "");
         return new AwsLogsOptions(
-                matching(options, GROUP, "[.\\-_/#A-Za-z0-9]{1,512}", "a log group name of 1 to 512 letters, digits and . - _ / #"),
+                matching(
+                        options,
+                        GROUP,
+                        "[.\\-_/#A-Za-z0-9]{1,512}",
+                        "a log group name of 1 to 512 letters, digits and . - _ / #"),
                 matching(options, REGION, "[a-z][a-z0-9-]{0,62}", "a region such as 'us-east-1'"),
-                prefix.isEmpty() ? null : matching(options, STREAM_PREFIX, "[^:*]{1,400}", "at most 400 characters without : and *"),
+                prefix.isEmpty()
+                        ? null
+                        : matching(
+                                options,
+                                STREAM_PREFIX,
+                                "[^:*]{1,400}",
+                                "at most 400 characters without : and *"),
                 createGroup(options.getOrDefault(CREATE_GROUP, "")),
                 eventStart(options),
                 "non-blocking".equals(options.get(MODE)) ? maxBufferBytes(options) : null);
@@ -55,7 +82,8 @@ public record AwsLogsOptions(String group, String region, @Nullable String strea
         return streamPrefix == null ? runtimeId : streamPrefix + '/' + containerName + '/' + taskId;
     }
 
-    private static String matching(Map<String, String> options, String name, String regex, String expected) {
+    private static String matching(
+            Map<String, String> options, String name, String regex, String expected) {
         String value = options.getOrDefault(name, "");
         if (!Pattern.matches(regex, value)) {
             throw invalid(name, expected, value);
@@ -72,9 +100,18 @@ public record AwsLogsOptions(String group, String region, @Nullable String strea
     }
 
     private static long maxBufferBytes(Map<String, String> options) {
-        String size = options.containsKey(MAX_BUFFER_SIZE) ? matching(options, MAX_BUFFER_SIZE, "\\d{1,9}[bkmgBKMG]?", "a size such as '10m'") : "10m";
+        String size =
+                options.containsKey(MAX_BUFFER_SIZE)
+                        ? matching(
+                                options,
+                                MAX_BUFFER_SIZE,
+                                "\\d{1,9}[bkmgBKMG]?",
+                                "a size such as '10m'")
+                        : "10m";
         int unit = "bkmg".indexOf(Character.toLowerCase(size.charAt(size.length() - 1)));
-        return unit < 0 ? Long.parseLong(size) : Long.parseLong(size.substring(0, size.length() - 1)) << (10 * unit);
+        return unit < 0
+                ? Long.parseLong(size)
+                : Long.parseLong(size.substring(0, size.length() - 1)) << (10 * unit);
     }
 
     /** As in ECS, the datetime format takes precedence over the multiline pattern. */
@@ -86,12 +123,17 @@ public record AwsLogsOptions(String group, String region, @Nullable String strea
             return null;
         }
         if (value.length() > MAX_PATTERN_LENGTH || expansion(value) > MAX_PATTERN_EXPANSION) {
-            throw new IllegalArgumentException("option '%s' is longer than %d characters or repeats groups too often.".formatted(name, MAX_PATTERN_LENGTH));
+            throw new IllegalArgumentException(
+                    "option '%s' is longer than %d characters or repeats groups too often."
+                            .formatted(name, MAX_PATTERN_LENGTH));
         }
         try {
             return Pattern.compile(datetime ? datetimeRegex(value) : value);
         } catch (PatternSyntaxException syntax) {
-            throw invalid(name, "a regular expression in RE2 syntax (" + syntax.getDescription() + ")", value);
+            throw invalid(
+                    name,
+                    "a regular expression in RE2 syntax (" + syntax.getDescription() + ")",
+                    value);
         }
     }
 
@@ -146,11 +188,14 @@ public record AwsLogsOptions(String group, String region, @Nullable String strea
             case 'z' -> "[+-]\\d{4}";
             case 'Z' -> "[A-Z]{1,4}T";
             case 'j' -> "[0-3]\\d\\d";
-            default -> throw invalid(DATETIME_FORMAT, "a format without the unknown code %" + code, format);
+            default ->
+                    throw invalid(
+                            DATETIME_FORMAT, "a format without the unknown code %" + code, format);
         };
     }
 
     private static IllegalArgumentException invalid(String name, String expected, String value) {
-        return new IllegalArgumentException("option '%s' must be %s: '%s'.".formatted(name, expected, value));
+        return new IllegalArgumentException(
+                "option '%s' must be %s: '%s'.".formatted(name, expected, value));
     }
 }

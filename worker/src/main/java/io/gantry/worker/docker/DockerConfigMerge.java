@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.model.HostConfig;
+import com.github.dockerjava.api.model.LogConfig;
 import io.gantry.common.acs.AcsContainer;
+import io.gantry.common.model.AwsLogsOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -116,6 +118,13 @@ final class DockerConfigMerge {
         } catch (JsonProcessingException wrongShape) {
             throw new IllegalArgumentException(
                     "docker hostConfig: " + wrongShape.getOriginalMessage(), wrongShape);
+        }
+        if (AwsLogsOptions.DRIVER.equals(hostConfig.path("LogConfig").path("Type").asText())) {
+            // The worker ships these files; the engine's own awslogs driver would call AWS.
+            host.withLogConfig(
+                    new LogConfig(
+                            LogConfig.LoggingType.JSON_FILE,
+                            Map.of("max-size", "128m", "max-file", "2")));
         }
         if (networkDisabled()) {
             host.withNetworkMode("none");

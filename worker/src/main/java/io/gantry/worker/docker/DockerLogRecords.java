@@ -30,13 +30,18 @@ final class DockerLogRecords {
     @Nullable Chunk next(Output output, String record) {
         Position previous = latest.getOrDefault(output, Position.START);
         int space = record.indexOf(' ');
-        Long stamped = space < 0 || space > MAX_TIMESTAMP_LENGTH ? null : nanos(record.substring(0, space));
+        Long stamped =
+                space < 0 || space > MAX_TIMESTAMP_LENGTH
+                        ? null
+                        : nanos(record.substring(0, space));
         // A record without a timestamp continues the previous one.
         long nanos = stamped == null ? previous.mark() : stamped;
         var position = new Position(nanos, nanos == previous.mark() ? previous.count() + 1 : 1);
         latest.put(output, position);
         Position saved = skipThrough.get(output);
-        if (saved != null && (nanos < saved.mark() || (nanos == saved.mark() && position.count() < saved.count()))) {
+        if (saved != null
+                && (nanos < saved.mark()
+                        || (nanos == saved.mark() && position.count() < saved.count()))) {
             return null;
         }
         // Later records are new even if the clock was set back.
@@ -44,7 +49,11 @@ final class DockerLogRecords {
         if (position.equals(saved)) {
             return null;
         }
-        return new Chunk(output, TimeUnit.NANOSECONDS.toMillis(nanos), stamped == null ? record : record.substring(space + 1), position);
+        return new Chunk(
+                output,
+                TimeUnit.NANOSECONDS.toMillis(nanos),
+                stamped == null ? record : record.substring(space + 1),
+                position);
     }
 
     private static @Nullable Long nanos(String timestamp) {

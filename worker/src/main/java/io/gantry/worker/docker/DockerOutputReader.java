@@ -46,8 +46,16 @@ final class DockerOutputReader implements OutputReader {
 
     static OutputReader open(DockerClient client, String runtimeId, Map<Output, Position> from) {
         var reader = new DockerOutputReader(client, runtimeId, from);
-        LogContainerCmd command = client.logContainerCmd(runtimeId).withStdOut(true).withStdErr(true).withFollowStream(true).withTimestamps(true);
-        long since = TimeUnit.NANOSECONDS.toSeconds(from.values().stream().mapToLong(Position::mark).min().orElse(0)) - SINCE_MARGIN_SECONDS;
+        LogContainerCmd command =
+                client.logContainerCmd(runtimeId)
+                        .withStdOut(true)
+                        .withStdErr(true)
+                        .withFollowStream(true)
+                        .withTimestamps(true);
+        long since =
+                TimeUnit.NANOSECONDS.toSeconds(
+                                from.values().stream().mapToLong(Position::mark).min().orElse(0))
+                        - SINCE_MARGIN_SECONDS;
         if (since > 0) {
             command.withSince((int) Math.min(Integer.MAX_VALUE, since));
         }
@@ -71,7 +79,8 @@ final class DockerOutputReader implements OutputReader {
 
     private boolean isRunning() {
         try {
-            return Boolean.TRUE.equals(client.inspectContainerCmd(runtimeId).exec().getState().getRunning());
+            return Boolean.TRUE.equals(
+                    client.inspectContainerCmd(runtimeId).exec().getState().getRunning());
         } catch (NotFoundException removed) {
             return false;
         }
@@ -109,7 +118,12 @@ final class DockerOutputReader implements OutputReader {
         public void onNext(Frame frame) {
             String bytes = new String(frame.getPayload(), StandardCharsets.ISO_8859_1);
             if (frame.getStreamType() != StreamType.RAW) {
-                enqueue(records.next(frame.getStreamType() == StreamType.STDERR ? Output.STDERR : Output.STDOUT, bytes));
+                enqueue(
+                        records.next(
+                                frame.getStreamType() == StreamType.STDERR
+                                        ? Output.STDERR
+                                        : Output.STDOUT,
+                                bytes));
                 return;
             }
             for (int i = 0; i < bytes.length(); i++) {

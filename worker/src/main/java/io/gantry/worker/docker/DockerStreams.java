@@ -11,11 +11,13 @@ import com.github.dockerjava.api.model.StreamType;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.OtherEnd;
 import io.gantry.worker.runtime.OtherEnd.Output;
+import io.gantry.worker.runtime.OutputReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,6 +73,11 @@ final class DockerStreams implements ContainerStreams {
                 throw refused(refused);
             }
         }
+    }
+
+    @Override
+    public OutputReader output(String runtimeId, Map<Output, OutputReader.Position> from) {
+        return DockerOutputReader.open(client, runtimeId, from);
     }
 
     private static void closeQuietly(Copy copy) {

@@ -56,7 +56,13 @@ public final class AwsLogsRuntime implements ContainerRuntime {
      * @param journaled the tasks that a previous worker process left
      * @param directory for checkpoints
      */
-    public AwsLogsRuntime(Function<Consumer<AgentEvent>, ContainerRuntime> engine, Consumer<AgentEvent> events, Supplier<AgentState> journaled, LogsClient client, LogCredentials credentials, Path directory) {
+    public AwsLogsRuntime(
+            Function<Consumer<AgentEvent>, ContainerRuntime> engine,
+            Consumer<AgentEvent> events,
+            Supplier<AgentState> journaled,
+            LogsClient client,
+            LogCredentials credentials,
+            Path directory) {
         this.events = events;
         this.journaled = journaled;
         this.engine = engine.apply(this::onEvent);
@@ -64,26 +70,35 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     }
 
     private void onEvent(AgentEvent event) {
-        switch (event) {
-            case AgentEvent.Created(var key, var id) when logs.get(key) instanceof ContainerLog log -> inBackground(() -> {
-                try {
-                    log.createStream(id);
-                    events.accept(event);
-                } catch (NamedFailureException failure) {
-                    events.accept(new AgentEvent.Failed(key, Stage.CREATE, String.valueOf(failure.getMessage())));
-                }
-            });
-            case AgentEvent.Started(var key, var facts) when logs.get(key) instanceof ContainerLog log -> {
-                log.runtimeId(facts.runtimeId());
-                log.ship();
-                events.accept(event);
-            }
-            case AgentEvent.Exited(var key, _) when logs.get(key) instanceof ContainerLog log -> inBackground(() -> {
-                log.ship();
+        ContainerLog log = switch (event) {
+            case AgentEvent.Created created -> logs.get(created.key());
+            case AgentEvent.Started started -> logs.get(started.key());
+            case AgentEvent.Exited exited -> logs.get(exited.key());
+            default -> null;
+        };
+        if (log == null) {
+            events.accept(event);
+        } else if (event instanceof AgentEvent.Created created) {
+            inBackground(() -> events.accept(createStream(log, created)));
+        } else if (event instanceof AgentEvent.Started started) {
+            log.runtimeId(started.facts().runtimeId());
+            log.ship();
+            events.accept(event);
+        } else {
+            log.ship();
+            inBackground(() -> {
                 log.awaitShipped(MAX_EXIT_DELAY);
                 events.accept(event);
             });
-            default -> events.accept(event);
+        }
+    }
+
+    private static AgentEvent createStream(ContainerLog log, AgentEvent.Created created) throws InterruptedException {
+        try {
+            log.createStream(created.runtimeId());
+            return created;
+        } catch (NamedFailureException failure) {
+            return new AgentEvent.Failed(created.key(), Stage.CREATE, String.valueOf(failure.getMessage()));
         }
     }
 
@@ -93,13 +108,14 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     }
 
     private static void inBackground(Step step) {
-        Thread.startVirtualThread(() -> {
-            try {
-                step.run();
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        Thread.startVirtualThread(
+                () -> {
+                    try {
+                        step.run();
+                    } catch (InterruptedException interrupted) {
+                        Thread.currentThread().interrupt();
+                    }
+                });
     }
 
     private void register(ContainerKey key, AcsTask task, AcsContainer container) {
@@ -128,9 +144,13 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     }
 
     private void deleteOrphanedCheckpoints() {
-        Set<Path> used = logs.values().stream().map(ContainerLog::checkpoint).collect(Collectors.toSet());
+        Set<Path> used =
+                logs.values().stream().map(ContainerLog::checkpoint).collect(Collectors.toSet());
         try {
-            Files.createDirectories(context.directory(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(
+                    context.directory(),
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
             try (Stream<Path> files = Files.list(context.directory())) {
                 for (Path file : files.filter(each -> !used.contains(each)).toList()) {
                     Files.delete(file);
@@ -149,19 +169,35 @@ public final class AwsLogsRuntime implements ContainerRuntime {
 
     @Override
     public void remove(AgentAction.RemoveTask order) {
-        List<ContainerLog> ofTask = order.task().containers().stream().map(container -> logs.remove(new ContainerKey(order.task().arn(), container.name()))).filter(Objects::nonNull).toList();
+        List<ContainerLog> ofTask =
+                order.task().containers().stream()
+                        .map(
+                                container ->
+                                        logs.remove(
+                                                new ContainerKey(
+                                                        order.task().arn(), container.name())))
+                        .filter(Objects::nonNull)
+                        .toList();
         if (ofTask.isEmpty()) {
             engine.remove(order);
             return;
         }
         // The agent does not know the id of a container whose stream could not be created.
-        List<String> ids = Stream.concat(order.runtimeIds().stream(), ofTask.stream().map(ContainerLog::runtimeId).filter(Objects::nonNull)).distinct().toList();
-        inBackground(() -> {
-            for (ContainerLog log : ofTask) {
-                log.delete(MAX_REMOVAL_DELAY);
-            }
-            engine.remove(new AgentAction.RemoveTask(order.task(), ids));
-        });
+        List<String> ids =
+                Stream.concat(
+                                order.runtimeIds().stream(),
+                                ofTask.stream()
+                                        .map(ContainerLog::runtimeId)
+                                        .filter(Objects::nonNull))
+                        .distinct()
+                        .toList();
+        inBackground(
+                () -> {
+                    for (ContainerLog log : ofTask) {
+                        log.delete(MAX_REMOVAL_DELAY);
+                    }
+                    engine.remove(new AgentAction.RemoveTask(order.task(), ids));
+                });
     }
 
     @Override
@@ -185,35 +221,83 @@ public final class AwsLogsRuntime implements ContainerRuntime {
         engine.close();
     }
 
-    @Override public String version() { return engine.version(); }
+    @Override
+    public String version() {
+        return engine.version();
+    }
 
-    @Override public List<String> workerAddresses() { return engine.workerAddresses(); }
+    @Override
+    public List<String> workerAddresses() {
+        return engine.workerAddresses();
+    }
 
-    @Override public void pull(AgentAction.Pull order) { engine.pull(order); }
+    @Override
+    public void pull(AgentAction.Pull order) {
+        engine.pull(order);
+    }
 
-    @Override public void start(AgentAction.Start order) { engine.start(order); }
+    @Override
+    public void start(AgentAction.Start order) {
+        engine.start(order);
+    }
 
-    @Override public void callOff(AgentAction.CallOff order) { engine.callOff(order); }
+    @Override
+    public void callOff(AgentAction.CallOff order) {
+        engine.callOff(order);
+    }
 
-    @Override public void stop(AgentAction.Stop order) { engine.stop(order); }
+    @Override
+    public void stop(AgentAction.Stop order) {
+        engine.stop(order);
+    }
 
-    @Override public void release(AgentAction.Release order) { engine.release(order); }
+    @Override
+    public void release(AgentAction.Release order) {
+        engine.release(order);
+    }
 
-    @Override public void removeStray(AgentAction.RemoveStray order) { engine.removeStray(order); }
+    @Override
+    public void removeStray(AgentAction.RemoveStray order) {
+        engine.removeStray(order);
+    }
 
-    @Override public void tidy(Supplier<? extends Collection<AcsTask>> known) { engine.tidy(known); }
+    @Override
+    public void tidy(Supplier<? extends Collection<AcsTask>> known) {
+        engine.tidy(known);
+    }
 
-    @Override public Map<ContainerKey, ContainerUsage> usage() { return engine.usage(); }
+    @Override
+    public Map<ContainerKey, ContainerUsage> usage() {
+        return engine.usage();
+    }
 
-    @Override public boolean handsOutGpus() { return engine.handsOutGpus(); }
+    @Override
+    public boolean handsOutGpus() {
+        return engine.handsOutGpus();
+    }
 
-    @Override public @Nullable String statistics(ContainerKey key) { return engine.statistics(key); }
+    @Override
+    public @Nullable String statistics(ContainerKey key) {
+        return engine.statistics(key);
+    }
 
-    @Override public boolean healthy() { return engine.healthy(); }
+    @Override
+    public boolean healthy() {
+        return engine.healthy();
+    }
 
-    @Override public @Nullable Guard guard(Path directory) { return engine.guard(directory); }
+    @Override
+    public @Nullable Guard guard(Path directory) {
+        return engine.guard(directory);
+    }
 
-    @Override public String guardTarget(String runtimeId) { return engine.guardTarget(runtimeId); }
+    @Override
+    public String guardTarget(String runtimeId) {
+        return engine.guardTarget(runtimeId);
+    }
 
-    @Override public ContainerStreams streams() { return engine.streams(); }
+    @Override
+    public ContainerStreams streams() {
+        return engine.streams();
+    }
 }

@@ -15,7 +15,9 @@ import java.util.List;
 record Checkpoint(long offset, List<LogEvent> events, EventSplitter.State state) {
 
     static Checkpoint read(Path file) throws IOException {
-        return Files.exists(file) ? AcsJson.mapper().readValue(Files.readAllBytes(file), Checkpoint.class) : new Checkpoint(0, List.of(), EventSplitter.State.INITIAL);
+        return Files.exists(file)
+                ? AcsJson.mapper().readValue(Files.readAllBytes(file), Checkpoint.class)
+                : new Checkpoint(0, List.of(), EventSplitter.State.INITIAL);
     }
 
     void write(Path file) throws IOException {

@@ -7,6 +7,7 @@ import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.NamedFailureException;
+import io.gantry.worker.session.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,11 +36,17 @@ final class ContainerLog {
     private @Nullable Thread shipper;
     private boolean runRequested;
     private boolean stopped;
+    private volatile List<AccessKey> latestKeys = List.of();
 
     /** The dependencies that all containers share; {@code directory} holds the checkpoints. */
-    record Context(LogsClient client, LogCredentials credentials, ContainerStreams streams, Path directory) {}
+    record Context(
+            LogsClient client,
+            LogCredentials credentials,
+            ContainerStreams streams,
+            Path directory) {}
 
-    private ContainerLog(AcsTask task, String containerName, Map<String, String> options, Context context) {
+    private ContainerLog(
+            AcsTask task, String containerName, Map<String, String> options, Context context) {
         this.task = task;
         this.containerName = containerName;
         this.options = options;
@@ -59,7 +66,9 @@ final class ContainerLog {
             return null;
         }
         Map<String, String> options = new HashMap<>();
-        config.path("Config").properties().forEach(option -> options.put(option.getKey(), option.getValue().asString()));
+        config.path("Config")
+                .properties()
+                .forEach(option -> options.put(option.getKey(), option.getValue().asString()));
         return new ContainerLog(task, container.name(), options, context);
     }
 
@@ -75,9 +84,22 @@ final class ContainerLog {
         runtimeId = id;
     }
 
+    /** The worker forgets a removed task's credentials, while its last lines may still wait. */
+    private List<AccessKey> keys() {
+        List<AccessKey> current = context.credentials().of(task);
+        if (!current.isEmpty()) {
+            latestKeys = current;
+        }
+        return latestKeys;
+    }
+
     private LogStream stream(String id) {
         AwsLogsOptions parsed = AwsLogsOptions.parse(options);
-        return new LogStream(context.client(), () -> context.credentials().of(task), parsed, parsed.stream(containerName, task.arn(), id));
+        return new LogStream(
+                context.client(),
+                this::keys,
+                parsed,
+                parsed.stream(containerName, task.arn(), id));
     }
 
     /**
@@ -110,7 +132,14 @@ final class ContainerLog {
     }
 
     private NamedFailureException initializationError(Exception cause) {
-        return new NamedFailureException("ResourceInitializationError", "failed to validate logger args: log group %s in %s: %s".formatted(options.get(AwsLogsOptions.GROUP), options.get(AwsLogsOptions.REGION), cause.getMessage()), cause);
+        return new NamedFailureException(
+                "ResourceInitializationError",
+                "failed to validate logger args: log group %s in %s: %s"
+                        .formatted(
+                                options.get(AwsLogsOptions.GROUP),
+                                options.get(AwsLogsOptions.REGION),
+                                cause.getMessage()),
+                cause);
     }
 
     /** Ships until the container exits; a shipper that is running makes one more pass. */
@@ -138,9 +167,14 @@ final class ContainerLog {
                 return;
             }
             try {
-                new LogShipper(stream(id), from -> context.streams().output(id, from), checkpoint).run();
+                new LogShipper(stream(id), from -> context.streams().output(id, from), checkpoint)
+                        .run();
             } catch (IOException | RuntimeException failure) {
-                log.atError().setCause(failure).addKeyValue("task", task.arn()).addKeyValue("container", containerName).log("log shipper failed");
+                log.atError()
+                        .setCause(failure)
+                        .addKeyValue("task", task.arn())
+                        .addKeyValue("container", containerName)
+                        .log("log shipper failed");
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -174,14 +208,20 @@ final class ContainerLog {
     /** Waits up to {@code timeout} for the remaining output, then deletes the checkpoint. */
     void delete(Duration timeout) throws InterruptedException {
         if (!awaitShipped(timeout)) {
-            log.atWarn().addKeyValue("task", task.arn()).addKeyValue("container", containerName).log("container removed with unshipped logs");
+            log.atWarn()
+                    .addKeyValue("task", task.arn())
+                    .addKeyValue("container", containerName)
+                    .log("container removed with unshipped logs");
         }
         stop();
         awaitStopped();
         try {
             Files.deleteIfExists(checkpoint);
         } catch (IOException failure) {
-            log.atWarn().setCause(failure).addKeyValue("path", checkpoint).log("checkpoint not deleted");
+            log.atWarn()
+                    .setCause(failure)
+                    .addKeyValue("path", checkpoint)
+                    .log("checkpoint not deleted");
         }
     }
 }

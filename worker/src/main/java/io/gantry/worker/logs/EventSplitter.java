@@ -31,14 +31,20 @@ final class EventSplitter {
      * @param partialLines bytes after the last newline, in ISO 8859-1
      * @param openEvent lines of a multiline event that may continue, in ISO 8859-1
      */
-    record State(Map<Output, Position> positions, Map<Output, String> partialLines, String openEvent, long openEventMillis, long latestMillis) {
+    record State(
+            Map<Output, Position> positions,
+            Map<Output, String> partialLines,
+            String openEvent,
+            long openEventMillis,
+            long latestMillis) {
         static final State INITIAL = new State(Map.of(), Map.of(), "", 0, 0);
     }
 
     EventSplitter(@Nullable Pattern eventStart, State state) {
         this.eventStart = eventStart;
         positions.putAll(state.positions());
-        state.partialLines().forEach((output, bytes) -> partialLines.put(output, new StringBuilder(bytes)));
+        state.partialLines()
+                .forEach((output, bytes) -> partialLines.put(output, new StringBuilder(bytes)));
         openEvent = new StringBuilder(state.openEvent());
         openEventMillis = state.openEventMillis();
         latestMillis = state.latestMillis();
@@ -47,7 +53,12 @@ final class EventSplitter {
     State state() {
         Map<Output, String> partial = new EnumMap<>(Output.class);
         partialLines.forEach((output, bytes) -> partial.put(output, bytes.toString()));
-        return new State(Map.copyOf(positions), partial, openEvent.toString(), openEventMillis, latestMillis);
+        return new State(
+                Map.copyOf(positions),
+                partial,
+                openEvent.toString(),
+                openEventMillis,
+                latestMillis);
     }
 
     /** The events that {@code chunk} completes. */
@@ -82,7 +93,9 @@ final class EventSplitter {
     /** Completes everything, as the container has exited. */
     List<LogEvent> finish() {
         List<LogEvent> events = new ArrayList<>();
-        partialLines.values().stream().filter(line -> !line.isEmpty()).forEach(line -> endLine(line, events));
+        partialLines.values().stream()
+                .filter(line -> !line.isEmpty())
+                .forEach(line -> endLine(line, events));
         endEvent(events);
         return events;
     }
@@ -94,7 +107,8 @@ final class EventSplitter {
             emit(latestMillis, line, events);
             return;
         }
-        if (openEvent.length() + line.length() >= MAX_EVENT_BYTES || eventStart.matcher(decode(line)).find()) {
+        if (openEvent.length() + line.length() >= MAX_EVENT_BYTES
+                || eventStart.matcher(decode(line)).find()) {
             endEvent(events);
         }
         if (openEvent.isEmpty()) {
@@ -111,7 +125,10 @@ final class EventSplitter {
     /** Emits nothing for an empty line, which CloudWatch Logs rejects. */
     private static void emit(long millis, String bytes, List<LogEvent> events) {
         // Each invalid byte grows to a replacement character, so the size is measured afterwards.
-        String valid = new String(decode(bytes).getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        String valid =
+                new String(
+                        decode(bytes).getBytes(StandardCharsets.UTF_8),
+                        StandardCharsets.ISO_8859_1);
         int from = 0;
         while (from < valid.length()) {
             int end = boundary(valid, from + MAX_EVENT_BYTES);

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param pushed the latest role credentials with an id, or null
  * @param containerInstanceArn null until the worker has registered
  */
-public record LogCredentials(Function<String, @Nullable RoleCredentials> pushed, Supplier<AccessKey> workerKey, Supplier<@Nullable String> containerInstanceArn) {
+public record LogCredentials(
+        Function<String, @Nullable RoleCredentials> pushed,
+        Supplier<AccessKey> workerKey,
+        Supplier<@Nullable String> containerInstanceArn) {
     private static final int ACCOUNT_FIELD = 4;
 
     /** The execution role's key, then the worker's if the task is in the worker's account. */
@@ -24,7 +27,8 @@ public record LogCredentials(Function<String, @Nullable RoleCredentials> pushed,
         RoleCredentials named = task.executionRoleCredentials();
         RoleCredentials role = named == null ? null : pushed.apply(named.credentialsId());
         if (role != null && role.accessKeyId() != null && role.secretAccessKey() != null) {
-            keys.add(new AccessKey(role.accessKeyId(), role.secretAccessKey(), role.sessionToken()));
+            keys.add(
+                    new AccessKey(role.accessKeyId(), role.secretAccessKey(), role.sessionToken()));
         }
         String instance = containerInstanceArn.get();
         if (instance != null && account(instance).equals(account(task.arn()))) {

@@ -22,7 +22,9 @@ record LogEvent(long timestamp, String message) {
         long bytes = 0;
         for (LogEvent event : events) {
             bytes += event.size();
-            if (count == MAX_BATCH_EVENTS || bytes > MAX_BATCH_BYTES || event.timestamp() - events.getFirst().timestamp() >= MAX_BATCH_SPAN_MILLIS) {
+            if (count == MAX_BATCH_EVENTS
+                    || bytes > MAX_BATCH_BYTES
+                    || event.timestamp() - events.getFirst().timestamp() >= MAX_BATCH_SPAN_MILLIS) {
                 break;
             }
             count++;

@@ -49,7 +49,9 @@ final class LogShipper {
         nextOffset = saved.offset();
         enqueue(saved.events(), saved.state());
         checkpointed = true;
-        try (var reader = new BatchReader(source, new EventSplitter(stream.options().eventStart(), saved.state()))) {
+        try (var reader =
+                new BatchReader(
+                        source, new EventSplitter(stream.options().eventStart(), saved.state()))) {
             while (!unsent.isEmpty() || !reader.ended()) {
                 if (!unsent.isEmpty()) {
                     sendWithRetries(reader);
@@ -84,7 +86,11 @@ final class LogShipper {
                 return;
             } catch (IOException | RuntimeException failure) {
                 if (delay.equals(MIN_RETRY_DELAY)) {
-                    log.atWarn().addKeyValue("group", stream.options().group()).addKeyValue("stream", stream.name()).addKeyValue("error", failure.getMessage()).log("cannot ship logs, retrying");
+                    log.atWarn()
+                            .addKeyValue("group", stream.options().group())
+                            .addKeyValue("stream", stream.name())
+                            .addKeyValue("error", failure.getMessage())
+                            .log("cannot ship logs, retrying");
                 }
             }
             backOff(delay, reader);
@@ -100,14 +106,18 @@ final class LogShipper {
         }
         List<LogEvent> events = batch.events();
         while (acknowledged < events.size()) {
-            List<LogEvent> request = LogEvent.firstRequest(events.subList(acknowledged, events.size()));
+            List<LogEvent> request =
+                    LogEvent.firstRequest(events.subList(acknowledged, events.size()));
             try {
                 stream.put(batch.offset() + acknowledged, request);
             } catch (LogsException error) {
                 if (!error.is("InvalidParameterException")) {
                     throw error;
                 }
-                log.atWarn().addKeyValue("stream", stream.name()).addKeyValue("error", error.getMessage()).log("log events rejected");
+                log.atWarn()
+                        .addKeyValue("stream", stream.name())
+                        .addKeyValue("error", error.getMessage())
+                        .log("log events rejected");
                 dropped += request.size();
             }
             acknowledged += request.size();
@@ -139,7 +149,11 @@ final class LogShipper {
 
     private void reportDrops() {
         if (dropped > droppedReported) {
-            log.atWarn().addKeyValue("group", stream.options().group()).addKeyValue("stream", stream.name()).addKeyValue("dropped", dropped - droppedReported).log("log events dropped");
+            log.atWarn()
+                    .addKeyValue("group", stream.options().group())
+                    .addKeyValue("stream", stream.name())
+                    .addKeyValue("dropped", dropped - droppedReported)
+                    .log("log events dropped");
             droppedReported = dropped;
         }
     }

@@ -9,9 +9,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The log stream of one container. */
-record LogStream(LogsClient client, Supplier<List<AccessKey>> keys, AwsLogsOptions options, String name) {
+record LogStream(
+        LogsClient client, Supplier<List<AccessKey>> keys, AwsLogsOptions options, String name) {
     private static final String NOT_FOUND = "ResourceNotFoundException";
-    private static final Set<String> INVALID_KEY = Set.of("UnrecognizedClientException", "ExpiredTokenException", "InvalidClientTokenId");
+    private static final Set<String> INVALID_KEY =
+            Set.of("UnrecognizedClientException", "ExpiredTokenException", "InvalidClientTokenId");
 
     /** Creates the stream unless it exists, and its group if the options ask for that. */
     void create() throws IOException, InterruptedException {
@@ -27,7 +29,8 @@ record LogStream(LogsClient client, Supplier<List<AccessKey>> keys, AwsLogsOptio
         }
     }
 
-    private void createIfAbsent(String operation, Map<String, String> request) throws IOException, InterruptedException {
+    private void createIfAbsent(String operation, Map<String, String> request)
+            throws IOException, InterruptedException {
         try {
             call(operation, request, Map.of());
         } catch (LogsException error) {
@@ -39,7 +42,8 @@ record LogStream(LogsClient client, Supplier<List<AccessKey>> keys, AwsLogsOptio
 
     /** Appends events that follow {@code offset} earlier ones; creates a missing stream. */
     void put(long offset, List<LogEvent> events) throws IOException, InterruptedException {
-        Map<String, ?> request = Map.of("logGroupName", options.group(), "logStreamName", name, "logEvents", events);
+        Map<String, ?> request =
+                Map.of("logGroupName", options.group(), "logStreamName", name, "logEvents", events);
         Map<String, String> headers = Map.of("x-gantry-log-offset", Long.toString(offset));
         try {
             call("PutLogEvents", request, headers);
@@ -52,8 +56,10 @@ record LogStream(LogsClient client, Supplier<List<AccessKey>> keys, AwsLogsOptio
         }
     }
 
-    private void call(String operation, Map<String, ?> request, Map<String, String> headers) throws IOException, InterruptedException {
-        String problem = "the task has no execution role credentials and is not in the account of this worker";
+    private void call(String operation, Map<String, ?> request, Map<String, String> headers)
+            throws IOException, InterruptedException {
+        String problem =
+                "the task has no execution role credentials and is not in the account of this worker";
         for (AccessKey key : keys.get()) {
             try {
                 client.call(operation, request, headers, options.region(), key);

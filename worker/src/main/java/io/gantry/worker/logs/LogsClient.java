@@ -1,6 +1,7 @@
 package io.gantry.worker.logs;
 
 import io.gantry.common.acs.AcsJson;
+import io.gantry.common.wire.Origin;
 import io.gantry.common.wire.SigV4Signer;
 import io.gantry.worker.session.AccessKey;
 import io.gantry.worker.session.Transport;
@@ -37,7 +38,13 @@ public final class LogsClient {
      * @throws LogsException if a node rejects the request
      * @throws IOException if no node is available
      */
-    void call(String operation, Map<String, ?> request, Map<String, String> extraHeaders, String region, AccessKey key) throws IOException, InterruptedException {
+    void call(
+            String operation,
+            Map<String, ?> request,
+            Map<String, String> extraHeaders,
+            String region,
+            AccessKey key)
+            throws IOException, InterruptedException {
         String body = AcsJson.mapper().writeValueAsString(request);
         int first = preferred.get();
         String problem = "";
@@ -47,7 +54,18 @@ public final class LogsClient {
             Map<String, String> headers = new HashMap<>(extraHeaders);
             headers.put("content-type", "application/x-amz-json-1.1");
             headers.put("x-amz-target", "Logs_20140328." + operation);
-            headers.putAll(SigV4Signer.sign("POST", uri, headers, body.getBytes(StandardCharsets.UTF_8), key.id(), key.secret(), key.sessionToken(), region, "logs", Instant.now()));
+            headers.putAll(
+                    SigV4Signer.sign(
+                            "POST",
+                            uri,
+                            headers,
+                            body.getBytes(StandardCharsets.UTF_8),
+                            key.id(),
+                            key.secret(),
+                            key.sessionToken(),
+                            region,
+                            "logs",
+                            Instant.now()));
             headers.put("user-agent", Origin.WORKER.userAgent());
             Transport.HttpAnswer answer = post(uri, headers, body);
             if (answer.status() == 200) {
@@ -55,7 +73,9 @@ public final class LogsClient {
                 return;
             }
             LogsException error = error(answer);
-            if (answer.status() >= 400 && answer.status() < 500 && !error.is("ThrottlingException")) {
+            if (answer.status() >= 400
+                    && answer.status() < 500
+                    && !error.is("ThrottlingException")) {
                 throw error;
             }
             problem = uri + ": " + error.getMessage();
@@ -63,7 +83,8 @@ public final class LogsClient {
         throw new IOException(problem);
     }
 
-    private Transport.HttpAnswer post(URI uri, Map<String, String> headers, String body) throws InterruptedException {
+    private Transport.HttpAnswer post(URI uri, Map<String, String> headers, String body)
+            throws InterruptedException {
         var answers = new ArrayBlockingQueue<Transport.HttpAnswer>(1);
         transport.post(uri, headers, body, TIMEOUT, answers::add);
         Transport.HttpAnswer answer = answers.poll(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -73,7 +94,9 @@ public final class LogsClient {
     private static LogsException error(Transport.HttpAnswer answer) {
         try {
             JsonNode error = AcsJson.mapper().readTree(answer.body());
-            return new LogsException(error.path("__type").asString("").replaceFirst("^.*#", ""), error.path("message").asString(error.path("Message").asString("")));
+            return new LogsException(
+                    error.path("__type").asString("").replaceFirst("^.*#", ""),
+                    error.path("message").asString(error.path("Message").asString("")));
         } catch (JacksonException notJson) {
             return new LogsException("RequestError", answer.body());
         }

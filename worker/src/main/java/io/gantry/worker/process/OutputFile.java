@@ -65,7 +65,7 @@ final class OutputFile {
             return 0;
         }
         try (var reader = new RandomAccessFile(from.toFile(), "r")) {
-            reader.seek(start);
+            reader.seek(Math.max(start, new SparseOutput(from).start()));
             int length = reader.read(part);
             while (length > 0) {
                 other.write(output, part, length);

@@ -2,6 +2,7 @@ package io.gantry.worker.process;
 
 import io.gantry.common.acs.AcsJson;
 import io.gantry.worker.core.FoundContainer.Exit;
+import io.gantry.worker.runtime.OtherEnd.Output;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -46,6 +47,14 @@ record ProcessDirectory(Path path) {
             printf '%s\\n' "$code" >"$dir/exit.new"
             mv "$dir/exit.new" "$dir/exit"
             """;
+
+    private static final String SHIPPED_MARKER = "shipped";
+    private static final long RETAINED_SHIPPED_BYTES = 128L << 20;
+
+    /** Marks the output as read by a log shipper, which needs stable byte offsets. */
+    void markShipped() throws IOException {
+        Files.writeString(path.resolve(SHIPPED_MARKER), "");
+    }
 
     String id() {
         return path.getFileName().toString();
@@ -134,6 +143,11 @@ record ProcessDirectory(Path path) {
 
     /** Keeps the newest half of the output once there is more than {@code limitBytes} of it. */
     void boundOutput(long limitBytes) {
+        if (Files.exists(path.resolve(SHIPPED_MARKER))) {
+            SparseOutput.of(this, Output.STDOUT).trim(RETAINED_SHIPPED_BYTES);
+            SparseOutput.of(this, Output.STDERR).trim(RETAINED_SHIPPED_BYTES);
+            return;
+        }
         for (String name : List.of("out", "err")) {
             Path file = path.resolve(name);
             try {

@@ -24,7 +24,8 @@ final class ProcessOutputReader implements OutputReader {
     private Output next = Output.STDOUT;
     private boolean ended;
 
-    ProcessOutputReader(ProcessDirectory directory, Map<Output, Position> from, BooleanSupplier running) {
+    ProcessOutputReader(
+            ProcessDirectory directory, Map<Output, Position> from, BooleanSupplier running) {
         this.directory = directory;
         this.running = running;
         positions = new HashMap<>(from);
@@ -64,7 +65,10 @@ final class ProcessOutputReader implements OutputReader {
         // A shell's "> /dev/stdout" truncates the file.
         long start = size < position ? 0 : Math.max(position, file.start());
         if (start > position) {
-            log.atWarn().addKeyValue("container", directory.id()).addKeyValue("bytes", start - position).log("output discarded before it was shipped");
+            log.atWarn()
+                    .addKeyValue("container", directory.id())
+                    .addKeyValue("bytes", start - position)
+                    .log("output discarded before it was shipped");
         }
         byte[] bytes = new byte[Math.clamp(size - start, 0, MAX_CHUNK_BYTES)];
         try (var reader = new RandomAccessFile(file.path().toFile(), "r")) {
@@ -73,7 +77,11 @@ final class ProcessOutputReader implements OutputReader {
         }
         var end = new Position(start + bytes.length, 0);
         positions.put(output, end);
-        return new Chunk(output, System.currentTimeMillis(), new String(bytes, StandardCharsets.ISO_8859_1), end);
+        return new Chunk(
+                output,
+                System.currentTimeMillis(),
+                new String(bytes, StandardCharsets.ISO_8859_1),
+                end);
     }
 
     @Override

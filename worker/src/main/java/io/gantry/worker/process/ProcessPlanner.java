@@ -4,6 +4,7 @@ import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsContainer.PortMapping;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.PortBinding;
 import io.gantry.worker.runtime.ContainerNames;
@@ -90,7 +91,9 @@ final class ProcessPlanner {
 
     private static void refuseLogDrivers(JsonNode hostConfig) throws RefusedException {
         String driver = hostConfig.path("LogConfig").path("Type").asString("json-file");
-        refuseIf(!driver.equals("json-file"), "log driver " + driver);
+        refuseIf(
+                !driver.equals("json-file") && !driver.equals(AwsLogsOptions.DRIVER),
+                "log driver " + driver);
     }
 
     private static void refuseUnknownKeys(JsonNode config, Set<String> known)

@@ -3,6 +3,7 @@ package io.gantry.worker.process;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.OtherEnd;
 import io.gantry.worker.runtime.OtherEnd.Output;
+import io.gantry.worker.runtime.OutputReader;
 import io.gantry.worker.runtime.ProcessGroup;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -92,6 +94,17 @@ final class ProcessStreams implements ContainerStreams {
                 throw failure;
             }
         }
+    }
+
+    @Override
+    public OutputReader output(String runtimeId, Map<Output, OutputReader.Position> from)
+            throws IOException {
+        var place = new ProcessDirectory(directory.resolve(runtimeId));
+        ProcessSpec spec = place.spec();
+        if (spec != null) {
+            place.markShipped();
+        }
+        return new ProcessOutputReader(place, from, () -> spec != null && runs(place, spec));
     }
 
     private static boolean runs(ProcessDirectory place, ProcessSpec spec) {

@@ -38,7 +38,15 @@ record SparseOutput(Path path) {
                 return;
             }
             WholeFile.write(startFile(), Long.toString(start).getBytes(StandardCharsets.UTF_8));
-            Process fallocate = new ProcessBuilder("fallocate", "--punch-hole", "--length", Long.toString(start), path.toString()).redirectErrorStream(true).start();
+            Process fallocate =
+                    new ProcessBuilder(
+                                    "fallocate",
+                                    "--punch-hole",
+                                    "--length",
+                                    Long.toString(start),
+                                    path.toString())
+                            .redirectErrorStream(true)
+                            .start();
             try (var errors = fallocate.getInputStream()) {
                 String error = new String(errors.readAllBytes(), StandardCharsets.UTF_8);
                 if (!error.isEmpty()) {
@@ -46,7 +54,10 @@ record SparseOutput(Path path) {
                 }
             }
         } catch (IOException failure) {
-            log.atWarn().addKeyValue("path", path).addKeyValue("error", failure.getMessage()).log("old output not deallocated");
+            log.atWarn()
+                    .addKeyValue("path", path)
+                    .addKeyValue("error", failure.getMessage())
+                    .log("old output not deallocated");
         }
     }
 }

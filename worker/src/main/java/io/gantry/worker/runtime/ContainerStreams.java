@@ -2,6 +2,7 @@ package io.gantry.worker.runtime;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,10 @@ public interface ContainerStreams {
      */
     void logs(String runtimeId, LogsAsk ask, OtherEnd other)
             throws IOException, InterruptedException;
+
+    /** Opens a container's output after the given positions; an absent one means the start. */
+    OutputReader output(String runtimeId, Map<OtherEnd.Output, OutputReader.Position> from)
+            throws IOException;
 
     /**
      * Executes a command beside the container's own; it is ended if the other end leaves.

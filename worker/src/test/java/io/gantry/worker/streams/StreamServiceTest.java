@@ -18,6 +18,7 @@ import io.gantry.worker.core.TaskStatus;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.OtherEnd;
 import io.gantry.worker.runtime.OtherEnd.Output;
+import io.gantry.worker.runtime.OutputReader;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
@@ -62,6 +63,12 @@ final class StreamServiceTest {
 
     /** Containers that do what the command's first word says. */
     private final class Script implements ContainerStreams {
+        @Override
+        public OutputReader output(
+                String runtimeId, Map<OtherEnd.Output, OutputReader.Position> from) {
+            throw new UnsupportedOperationException();
+        }
+
         @Override
         public boolean terminals() {
             return true;

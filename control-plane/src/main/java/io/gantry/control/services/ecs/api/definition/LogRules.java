@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api.definition;
 
+import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.ValidationErrors;
 import java.util.Map;
@@ -23,6 +24,8 @@ final class LogRules {
 
     private static final Map<String, Set<String>> OPTIONS =
             Map.of(
+                    AwsLogsOptions.DRIVER,
+                    AwsLogsOptions.NAMES,
                     "json-file",
                     Set.of("max-size", "max-file", "compress"),
                     "journald",
@@ -73,7 +76,11 @@ final class LogRules {
                             "splunk-index-acknowledgment"));
 
     private static final Map<String, Set<String>> REQUIRED =
-            Map.of("splunk", Set.of("splunk-token", "splunk-url"));
+            Map.of(
+                    "splunk",
+                    Set.of("splunk-token", "splunk-url"),
+                    AwsLogsOptions.DRIVER,
+                    Set.of(AwsLogsOptions.GROUP, AwsLogsOptions.REGION));
 
     private LogRules() {}
 
@@ -88,7 +95,10 @@ final class LogRules {
             throw complaints.unsupported("logConfiguration.logDriver", driver);
         }
         var strange = new TreeSet<>(logging.options().keySet());
-        strange.removeAll(ALL);
+        boolean awslogs = driver.equals(AwsLogsOptions.DRIVER);
+        if (!awslogs) {
+            strange.removeAll(ALL);
+        }
         strange.removeAll(known);
         if (!strange.isEmpty()) {
             throw ApiErrors.client(
@@ -101,6 +111,13 @@ final class LogRules {
                     "Log driver " + driver + " requires options: " + String.join(", ", missing));
         }
         delivery(driver, logging.options());
+        if (awslogs) {
+            try {
+                AwsLogsOptions.parse(logging.options());
+            } catch (IllegalArgumentException invalid) {
+                throw ApiErrors.client("Log driver awslogs " + invalid.getMessage());
+            }
+        }
     }
 
     private static void delivery(String driver, Map<String, String> options) {
