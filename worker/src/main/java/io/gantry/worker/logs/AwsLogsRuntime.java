@@ -70,12 +70,13 @@ public final class AwsLogsRuntime implements ContainerRuntime {
     }
 
     private void onEvent(AgentEvent event) {
-        ContainerLog log = switch (event) {
-            case AgentEvent.Created created -> logs.get(created.key());
-            case AgentEvent.Started started -> logs.get(started.key());
-            case AgentEvent.Exited exited -> logs.get(exited.key());
-            default -> null;
-        };
+        ContainerLog log =
+                switch (event) {
+                    case AgentEvent.Created created -> logs.get(created.key());
+                    case AgentEvent.Started started -> logs.get(started.key());
+                    case AgentEvent.Exited exited -> logs.get(exited.key());
+                    default -> null;
+                };
         if (log == null) {
             events.accept(event);
         } else if (event instanceof AgentEvent.Created created) {
@@ -86,19 +87,22 @@ public final class AwsLogsRuntime implements ContainerRuntime {
             events.accept(event);
         } else {
             log.ship();
-            inBackground(() -> {
-                log.awaitShipped(MAX_EXIT_DELAY);
-                events.accept(event);
-            });
+            inBackground(
+                    () -> {
+                        log.awaitShipped(MAX_EXIT_DELAY);
+                        events.accept(event);
+                    });
         }
     }
 
-    private static AgentEvent createStream(ContainerLog log, AgentEvent.Created created) throws InterruptedException {
+    private static AgentEvent createStream(ContainerLog log, AgentEvent.Created created)
+            throws InterruptedException {
         try {
             log.createStream(created.runtimeId());
             return created;
         } catch (NamedFailureException failure) {
-            return new AgentEvent.Failed(created.key(), Stage.CREATE, String.valueOf(failure.getMessage()));
+            return new AgentEvent.Failed(
+                    created.key(), Stage.CREATE, String.valueOf(failure.getMessage()));
         }
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,10 +97,7 @@ final class ContainerLog {
     private LogStream stream(String id) {
         AwsLogsOptions parsed = AwsLogsOptions.parse(options);
         return new LogStream(
-                context.client(),
-                this::keys,
-                parsed,
-                parsed.stream(containerName, task.arn(), id));
+                context.client(), this::keys, parsed, parsed.stream(containerName, task.arn(), id));
     }
 
     /**

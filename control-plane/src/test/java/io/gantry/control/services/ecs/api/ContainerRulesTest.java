@@ -440,8 +440,37 @@ class ContainerRulesTest {
         return Stream.of(
                 bad(
                         "'containerDefinitions.main.logConfiguration.logDriver' with value"
-                                + " 'awslogs' is not supported.",
+                                + " 'awsfirelens' is not supported.",
+                        c -> c.logConfiguration(l -> l.logDriver("awsfirelens"))),
+                bad(
+                        "Log driver awslogs requires options: awslogs-group, awslogs-region",
                         c -> c.logConfiguration(l -> l.logDriver("awslogs"))),
+                bad(
+                        "Log driver awslogs disallows options: awslogs-endpoint, tag",
+                        c ->
+                                c.logConfiguration(
+                                        l ->
+                                                l.logDriver("awslogs")
+                                                        .options(
+                                                                Map.of(
+                                                                        "awslogs-endpoint",
+                                                                        "x",
+                                                                        "tag",
+                                                                        "y")))),
+                bad(
+                        "Log driver awslogs option 'awslogs-create-group' must be 'true' or 'false': 'yes'.",
+                        c ->
+                                c.logConfiguration(
+                                        l ->
+                                                l.logDriver("awslogs")
+                                                        .options(
+                                                                Map.of(
+                                                                        "awslogs-group",
+                                                                        "g",
+                                                                        "awslogs-region",
+                                                                        "eu-west-1",
+                                                                        "awslogs-create-group",
+                                                                        "yes")))),
                 bad(
                         "'containerDefinitions.main.logConfiguration.secretOptions' is not"
                                 + " supported.",
