@@ -52,13 +52,15 @@ final class DownCommand implements Callable<Integer> {
     private static void stop(Supervisor supervisor, Installation installation, Progress progress) {
         // Workers go first: they would report their tasks' end, and replacements would start.
         end(Kind.WORKER, supervisor, installation, progress);
-        int tasks = new Leftovers(installation).stop();
+        var leftovers = new Leftovers(installation);
+        int tasks = leftovers.stop();
         String what =
                 installation.engine() == Installation.EngineKind.DOCKER
                         ? "containers"
                         : "processes of tasks";
         progress.done("%d %s removed".formatted(tasks, what));
         end(Kind.CONTROL_PLANE, supervisor, installation, progress);
+        leftovers.removeNetworks();
     }
 
     private static void end(

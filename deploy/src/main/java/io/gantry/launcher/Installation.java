@@ -37,6 +37,7 @@ record Installation(
     static final String WORKER_NAME = "gantry.worker-name";
 
     private static final int STEP = 10;
+    private static final int TUNNEL_PORT_OFFSET = 3;
     private static final int ZONES = 3;
     private static final Pattern NODE = Pattern.compile("n([1-9][0-9]?)");
 
@@ -262,6 +263,10 @@ record Installation(
                 cpu: %d
                 memory: %d
                 metadata-port: %d
+                awsvpc: auto
+                tunnel-address: %s
+                tunnel-port: %d
+                public-range: %s
                 attributes: %s=%s
                 clock-offset-file: %s
                 """
@@ -275,9 +280,24 @@ record Installation(
                         machine.getAvailableProcessors() * 1_024 / workers,
                         (machine.getTotalMemorySize() >> 20) / workers,
                         worker.port(),
+                        Member.HOST,
+                        tunnelPort(worker),
+                        publicRange(worker),
                         WORKER_NAME,
                         worker.name(),
                         quoted(layout.clockOffset(worker).toString()));
+    }
+
+    static int tunnelPort(Member worker) {
+        return worker.port() + TUNNEL_PORT_OFFSET;
+    }
+
+    /** Installations on other ports get ranges derived from their ports, so that none overlap. */
+    private String publicRange(Member worker) {
+        int block = worker.port() / STEP;
+        return port == DEFAULT_PORT
+                ? "127.77.%d.0/24".formatted(workerMembers().indexOf(worker) + 1)
+                : "127.%d.%d.0/24".formatted(100 + block / 256, block % 256);
     }
 
     /** The workers stand for machines in different zones. */

@@ -2,6 +2,7 @@ package io.gantry.launcher;
 
 import com.github.dockerjava.api.model.Container;
 import io.gantry.launcher.Installation.EngineKind;
+import io.gantry.worker.network.DataPlane;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,20 @@ final class Leftovers {
     /** Ends them; tells how many there were. */
     int stop() {
         return installation.engine() == EngineKind.DOCKER ? removeContainers() : endProcesses();
+    }
+
+    /** Removes the workers' network namespaces, devices and packet filter rules. */
+    void removeNetworks() {
+        for (Member worker : installation.workerMembers()) {
+            try {
+                DataPlane.remove(Installation.tunnelPort(worker));
+            } catch (IOException failure) {
+                throw new Failure(
+                        "Cannot remove the VPC networks of %s: %s"
+                                .formatted(worker.name(), failure.getMessage()),
+                        failure);
+            }
+        }
     }
 
     /** The ids by which the workers mark their containers. */

@@ -1,5 +1,6 @@
 package io.gantry.launcher;
 
+import io.gantry.worker.network.HostNetwork;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,11 @@ final class Startup {
         await(installation.members(), "to connect", () -> connectedWorkers() >= expected);
         progress.done(
                 "%d workers connected, engine: %s".formatted(expected, installation.engineName()));
+        String obstacle = expected == 0 ? null : HostNetwork.obstacle();
+        if (obstacle != null) {
+            progress.done(
+                    "awsvpc is emulated, %s: %s".formatted(obstacle, HostNetwork.EMULATION_LIMITS));
+        }
     }
 
     private void start(List<Member> members) {

@@ -32,6 +32,7 @@ final class Supervisor {
                     "GANTRY_CPU",
                     "GANTRY_MEMORY",
                     "GANTRY_METADATA_PORT",
+                    "GANTRY_TUNNEL_PORT",
                     "GANTRY_REGION");
 
     // Where no processor was to spare, 15 leaders were replaced within 1.0 s; within 2.0 s when

@@ -5,6 +5,7 @@ import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.check.Check;
+import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.worker.core.Agent;
@@ -60,6 +61,7 @@ final class TaskDriver implements WorkerTasks {
     private Consumer<TaskReport> reports = _ -> {};
     private Consumer<String> unwell = _ -> {};
     private Consumer<GantryStreamMessage> streams = _ -> {};
+    private Consumer<List<VpcNetwork>> networks = _ -> {};
     private final Queue<AgentEvent> posted = new ConcurrentLinkedQueue<>();
 
     /** What a full disk could not take yet. It goes before everything that happened later. */
@@ -110,6 +112,11 @@ final class TaskDriver implements WorkerTasks {
     /** Where orders for streams go; set before the first event. */
     void streamTo(Consumer<GantryStreamMessage> newStreams) {
         streams = newStreams;
+    }
+
+    /** Where the desired state of VPCs goes; set before the first event. */
+    void sendNetworksTo(Consumer<List<VpcNetwork>> newNetworks) {
+        networks = newNetworks;
     }
 
     /** The latest state; may be read from any thread. */
@@ -409,6 +416,11 @@ final class TaskDriver implements WorkerTasks {
                 .flatMap(arn -> Stream.ofNullable(state.tasks().get(arn)))
                 .flatMap(task -> Telemetry.health(task).stream())
                 .toList();
+    }
+
+    @Override
+    public void updateNetworks(List<VpcNetwork> vpcs) {
+        networks.accept(vpcs);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.gantry.worker.docker.ImageSettings;
 import io.gantry.worker.docker.PullBehavior;
 import io.gantry.worker.endpoints.EndpointSettings;
 import io.gantry.worker.lookup.LookupSettings;
+import io.gantry.worker.network.NetworkSettings;
 import io.gantry.worker.session.AccessKey;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param images how images are pulled and cleaned up
  * @param lookups where files of variables and passwords of registries are
  * @param gpus ids of the graphics processors that the machine offers to tasks
+ * @param network for tasks in network mode awsvpc
  */
 public record WorkerConfig(
         List<URI> endpoints,
@@ -54,7 +56,8 @@ public record WorkerConfig(
         EndpointSettings local,
         ImageSettings images,
         LookupSettings lookups,
-        List<String> gpus) {
+        List<String> gpus,
+        NetworkSettings network) {
     private static final int LARGEST_PORT = 65_535;
     private static final int MOST_PULLS = 100;
     private static final int MOST_ATTEMPTS = 100;
@@ -86,6 +89,10 @@ public record WorkerConfig(
                     "LINK_LOCAL_ENDPOINT",
                     "ENDPOINT_DIR",
                     "GPUS",
+                    "AWSVPC",
+                    "TUNNEL_ADDRESS",
+                    "TUNNEL_PORT",
+                    "PUBLIC_RANGE",
                     "ENGINE_AUTH_TYPE",
                     "ENGINE_AUTH_DATA",
                     "IMAGE_PULL_INACTIVITY_TIMEOUT",
@@ -174,7 +181,8 @@ public record WorkerConfig(
                         settings.list("ENVIRONMENT_FILES_DIR", WorkerConfig::directory)),
                 settings.raw("GPUS") == null
                         ? Machine.gpus()
-                        : settings.list("GPUS", WorkerConfig::gpu));
+                        : settings.list("GPUS", WorkerConfig::gpu),
+                NetworkSettings.from(settings));
     }
 
     private static ImageSettings images(Settings settings, Path data) {

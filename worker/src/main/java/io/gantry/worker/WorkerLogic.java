@@ -1,6 +1,7 @@
 package io.gantry.worker;
 
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
+import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.worker.core.Agent;
@@ -81,6 +82,11 @@ public final class WorkerLogic {
     /** Where orders for streams go; set before the worker begins. */
     public void streamTo(Consumer<GantryStreamMessage> streams) {
         tasks.streamTo(streams);
+    }
+
+    /** Where the desired state of VPCs goes; set before the worker begins. */
+    public void sendNetworksTo(Consumer<List<VpcNetwork>> networks) {
+        tasks.sendNetworksTo(networks);
     }
 
     /**

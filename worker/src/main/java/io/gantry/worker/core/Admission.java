@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Whether a worker can run a task at all. What it cannot do it refuses by name. */
 final class Admission {
     private static final Set<String> REGISTRY_AUTHENTICATION = Set.of("asm", "ecr");
-    private static final Set<String> NETWORK_MODES = Set.of("", "bridge", "host", "none");
+    private static final Set<String> NETWORK_MODES = Set.of("", "bridge", "host", "none", "awsvpc");
     private static final Set<String> PID_MODES = Set.of("", "host", "task");
     private static final Set<String> IPC_MODES = Set.of("", "host", "task", "none");
 
@@ -101,7 +101,7 @@ final class Admission {
                         + " protocol tcp or udp";
             }
             if (range != null) {
-                if (!bridge) {
+                if (!bridge && !networkMode.equals("awsvpc")) {
                     return "containerPortRange is only supported in network mode bridge";
                 }
                 try {

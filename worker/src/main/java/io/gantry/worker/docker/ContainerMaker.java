@@ -13,6 +13,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.runtime.ContainerNames;
+import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -59,18 +60,20 @@ final class ContainerMaker {
      *
      * @return its id
      */
-    String make(AgentAction.Create order) throws IOException {
+    String make(AgentAction.Create order) throws IOException, InterruptedException {
         AcsTask task = order.task();
         AcsContainer container = order.container();
         requireGpuRuntime(ResourcePlan.gpus(task, container));
         volumes.create(task);
-        PortPlan ports = PortPlan.of(container, hostPorts);
+        TaskNetworks.Addresses vpc =
+                TaskNetworks.isAwsvpc(task) ? settings.networks().await(task) : null;
+        PortPlan ports = vpc == null ? PortPlan.of(container, hostPorts) : PortPlan.none();
         if (ports.hasRanges()) {
             movable.put(order.key(), order);
         }
         String cgroupParent = cgroups.provide(task);
-        String pauseId = pauses.provide(task, cgroupParent);
-        var frame = new DockerPlanner.Frame(pauseId, cgroupParent);
+        String pauseId = pauses.provide(task, cgroupParent, vpc);
+        var frame = new DockerPlanner.Frame(pauseId, cgroupParent, vpc != null && vpc.enforced());
         try {
             CreateContainerResponse made =
                     planner.plan(client, task, container, ports, frame).exec();
@@ -123,7 +126,7 @@ final class ContainerMaker {
      *
      * @return the id of the container that runs
      */
-    String start(ContainerKey key, String runtimeId) throws IOException {
+    String start(ContainerKey key, String runtimeId) throws IOException, InterruptedException {
         String id = runtimeId;
         for (int attempt = 1; ; attempt++) {
             try {

@@ -8,6 +8,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.InjectedEnvironment;
+import io.gantry.worker.runtime.TaskNetworks;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,8 +31,9 @@ final class DockerPlanner {
      *
      * @param pauseId the container that holds shared namespaces; null if nothing is shared
      * @param cgroupParent holds all containers to the limits of the task; null if there is none
+     * @param inVpc whether the pause container is attached to a VPC, not to the bridge
      */
-    record Frame(@Nullable String pauseId, @Nullable String cgroupParent) {}
+    record Frame(@Nullable String pauseId, @Nullable String cgroupParent, boolean inVpc) {}
 
     CreateContainerCmd plan(
             DockerClient client,
@@ -48,12 +50,13 @@ final class DockerPlanner {
         MountPlan.apply(task, container, host);
         ResourcePlan.apply(task, container, frame.cgroupParent(), host);
         merge.mergeInto(host);
+        String networkMode = host.getNetworkMode();
         NamespacePlan.applySharing(task, frame.pauseId(), host);
         CreateContainerCmd command =
                 client.createContainerCmd(String.valueOf(container.image()))
                         .withName(ContainerNames.container(task, container.name()))
                         .withHostConfig(host)
-                        .withEnv(environment(task, container, host.getNetworkMode()));
+                        .withEnv(environment(task, container, networkMode, frame));
         if (!container.command().isEmpty()) {
             command.withCmd(container.command());
         }
@@ -66,12 +69,13 @@ final class DockerPlanner {
     }
 
     private List<String> environment(
-            AcsTask task, AcsContainer container, @Nullable String networkMode) {
+            AcsTask task, AcsContainer container, @Nullable String networkMode, Frame frame) {
         Map<String, String> environment = new TreeMap<>();
         String workerAddress =
                 switch (String.valueOf(networkMode)) {
                     case "host" -> "127.0.0.1";
                     case "bridge", "default" -> bridgeGateway;
+                    case "awsvpc" -> frame.inVpc() ? TaskNetworks.ENDPOINT_ADDRESS : bridgeGateway;
                     default -> "";
                 };
         if (!workerAddress.isEmpty()) {

@@ -5,6 +5,7 @@ import com.github.dockerjava.api.model.Link;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.runtime.ContainerNames;
+import io.gantry.worker.runtime.TaskNetworks;
 import org.jspecify.annotations.Nullable;
 
 /** Whose network, process and IPC namespaces a container lives in. */
@@ -15,7 +16,7 @@ final class NamespacePlan {
 
     /** Whether the containers of {@code task} share a namespace that somebody must hold open. */
     static boolean isShared(AcsTask task) {
-        return sharesProcesses(task) || sharesIpc(task);
+        return sharesProcesses(task) || sharesIpc(task) || TaskNetworks.isAwsvpc(task);
     }
 
     static boolean sharesProcesses(AcsTask task) {
@@ -46,6 +47,9 @@ final class NamespacePlan {
      * @param pauseId the container that holds what the task shares; null if it shares nothing
      */
     static void applySharing(AcsTask task, @Nullable String pauseId, HostConfig host) {
+        if ("awsvpc".equals(host.getNetworkMode())) {
+            host.withNetworkMode("container:" + pauseId);
+        }
         String pid = mode(task.pidMode(), pauseId);
         if (pid != null) {
             host.withPidMode(pid);

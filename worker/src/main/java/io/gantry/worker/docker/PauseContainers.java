@@ -1,6 +1,7 @@
 package io.gantry.worker.docker;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -11,6 +12,11 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.LogConfig;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.runtime.ContainerNames;
+import io.gantry.worker.runtime.TaskNetworks;
+import io.gantry.worker.runtime.TaskNetworks.Addresses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +45,11 @@ final class PauseContainers {
     /**
      * Makes sure that the shared namespaces of {@code task} are there.
      *
+     * @param vpc the task's addresses in network mode awsvpc, otherwise null
      * @return the running container that holds them; null if the task shares none
      */
-    @Nullable String provide(AcsTask task, @Nullable String cgroupParent) {
+    @Nullable String provide(AcsTask task, @Nullable String cgroupParent, @Nullable Addresses vpc)
+            throws IOException, InterruptedException {
         if (!NamespacePlan.isShared(task)) {
             return null;
         }
@@ -49,14 +57,46 @@ final class PauseContainers {
         String id = find(name);
         if (id == null) {
             PauseImage.provide(client);
-            id = create(task, name, cgroupParent);
+            id = create(task, name, cgroupParent, vpc);
         }
         try {
             client.startContainerCmd(id).exec();
         } catch (NotModifiedException runsAlready) {
             log.atTrace().addKeyValue("id", id).log("namespaces are held already");
         }
+        if (vpc != null && vpc.enforced()) {
+            settings.networks().attach(task, pid(id));
+        }
         return id;
+    }
+
+    /** The engine's process ids mean nothing to a worker on another host or in a PID namespace. */
+    private long pid(String id) throws IOException {
+        Long pid = client.inspectContainerCmd(id).exec().getState().getPidLong();
+        Path cgroup = Path.of("/proc/" + pid + "/cgroup");
+        if (pid == null || !Files.exists(cgroup) || !Files.readString(cgroup).contains(id)) {
+            throw TaskNetworks.failure(
+                    "the worker cannot see the pause container's process; it must share the"
+                            + " network and PID namespaces of the engine's host");
+        }
+        return pid;
+    }
+
+    /** The task's containers inherit the host name and the files hosts and resolv.conf. */
+    private static void configureNetwork(
+            AcsTask task, Addresses vpc, HostConfig host, CreateContainerCmd command) {
+        String hostname = "ip-" + vpc.privateIp().replace('.', '-');
+        command.withHostName(hostname);
+        if (vpc.enforced()) {
+            host.withDns(vpc.resolver()).withExtraHosts(hostname + ':' + vpc.privateIp());
+            return;
+        }
+        host.withNetworkMode("bridge");
+        if (vpc.publicIp() != null) {
+            PortPlan ports = PortPlan.onAddress(task, vpc.publicIp());
+            host.withPortBindings(ports.bindings());
+            command.withExposedPorts(ports.exposed());
+        }
     }
 
     private @Nullable String find(String name) {
@@ -67,7 +107,8 @@ final class PauseContainers {
         }
     }
 
-    private String create(AcsTask task, String name, @Nullable String cgroupParent) {
+    private String create(
+            AcsTask task, String name, @Nullable String cgroupParent, @Nullable Addresses vpc) {
         HostConfig host =
                 HostConfig.newHostConfig()
                         .withNetworkMode("none")
@@ -84,14 +125,17 @@ final class PauseContainers {
                 host.withShmSize(shared);
             }
         }
+        CreateContainerCmd command =
+                client.createContainerCmd(PauseImage.NAME)
+                        .withName(name)
+                        .withEntrypoint(PauseImage.PROGRAM)
+                        .withHostConfig(host)
+                        .withLabels(DockerLabels.of(settings, task, NAME));
+        if (vpc != null) {
+            configureNetwork(task, vpc, host, command);
+        }
         try {
-            return client.createContainerCmd(PauseImage.NAME)
-                    .withName(name)
-                    .withEntrypoint(PauseImage.PROGRAM)
-                    .withHostConfig(host)
-                    .withLabels(DockerLabels.of(settings, task, NAME))
-                    .exec()
-                    .getId();
+            return command.exec().getId();
         } catch (ConflictException another) {
             // Another container of the task is being made at the same time.
             String there = find(name);

@@ -5,10 +5,13 @@ import com.github.dockerjava.api.model.InternetProtocol;
 import com.github.dockerjava.api.model.Ports;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsContainer.PortMapping;
+import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.core.PortRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +25,35 @@ record PortPlan(List<ExposedPort> exposed, Ports bindings, List<String> ranges) 
     PortPlan {
         exposed = List.copyOf(exposed);
         ranges = List.copyOf(ranges);
+    }
+
+    /** For a container in network mode awsvpc, which listens on the task's own address. */
+    static PortPlan none() {
+        return new PortPlan(List.of(), new Ports(), List.of());
+    }
+
+    /** For emulated awsvpc: publishes the task's ports unchanged on its public address. */
+    static PortPlan onAddress(AcsTask task, String address) {
+        List<ExposedPort> exposed =
+                task.containers().stream()
+                        .flatMap(container -> container.portMappings().stream())
+                        .flatMap(PortPlan::ports)
+                        .distinct()
+                        .toList();
+        Ports bindings = new Ports();
+        exposed.forEach(
+                port -> bindings.bind(port, Ports.Binding.bindIpAndPort(address, port.getPort())));
+        return new PortPlan(exposed, bindings, List.of());
+    }
+
+    private static Stream<ExposedPort> ports(PortMapping mapping) {
+        String text = mapping.containerPortRange();
+        if (text == null) {
+            return Stream.of(new ExposedPort(orZero(mapping.containerPort()), protocol(mapping)));
+        }
+        PortRange range = PortRange.parse(text);
+        return IntStream.range(0, range.size())
+                .mapToObj(offset -> new ExposedPort(range.first() + offset, protocol(mapping)));
     }
 
     /**

@@ -35,7 +35,7 @@ final class ContainerDocument {
         if (container.spec().containerArn() != null) {
             node.put("ContainerARN", container.spec().containerArn());
         }
-        network(node, task, container.facts());
+        network(node, task, container.facts(), true);
         if (container.spec().restartPolicy() != null) {
             node.put("RestartCount", container.restarts());
         }
@@ -44,7 +44,7 @@ final class ContainerDocument {
 
     ObjectNode version3(LocalTask task, LocalContainer container) {
         ObjectNode node = common(task, container, false);
-        network(node, task, container.facts());
+        network(node, task, container.facts(), false);
         health(node, container);
         volumes(node, container.facts());
         return node;
@@ -197,10 +197,16 @@ final class ContainerDocument {
         }
     }
 
-    private static void network(ObjectNode node, LocalTask task, @Nullable RuntimeFacts facts) {
+    private static void network(
+            ObjectNode node, LocalTask task, @Nullable RuntimeFacts facts, boolean detailed) {
         String mode = task.spec().networkMode();
         ObjectNode network = node.putArray("Networks").addObject();
         network.put("NetworkMode", mode == null || mode.isEmpty() ? "bridge" : mode);
+        if (!task.spec().elasticNetworkInterfaces().isEmpty()) {
+            InterfaceDocument.write(
+                    network, task.spec().elasticNetworkInterfaces().getFirst(), detailed);
+            return;
+        }
         // In the machine's own network the agent shows an empty address.
         network.putArray("IPv4Addresses").add(facts == null ? "" : orEmpty(facts.ipv4()));
         RuntimeFacts.Details details = facts == null ? null : facts.details();

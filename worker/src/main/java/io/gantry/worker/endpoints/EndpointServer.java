@@ -136,10 +136,16 @@ public final class EndpointServer implements AutoCloseable {
         return own;
     }
 
+    /** The port on the loopback at which containers are served. */
+    public int port() {
+        return port;
+    }
+
     /** The variables that tell a container where to ask. */
     public Map<String, String> environment(ContainerKey key, AcsTask task, String workerAddress) {
         SharedAddress address = shared;
-        boolean usual = address != null && address.available();
+        boolean usual =
+                workerAddress.equals(LINK_LOCAL) || (address != null && address.available());
         String base = "http://" + (usual ? LINK_LOCAL : workerAddress + ':' + port);
         String id = ids.of(key);
         Map<String, String> environment = new TreeMap<>();

@@ -322,17 +322,17 @@ final class AgentTest {
 
     @Test
     void whatIsNotSupportedIsRefusedByName() {
-        AcsTask awsvpc =
+        AcsTask nat =
                 AcsTask.run(Scenario.arn("t1"), "web", "1")
-                        .networkMode("awsvpc")
+                        .networkMode("nat")
                         .containers(List.of(container("web").build()))
                         .build();
-        scenario.assign(awsvpc);
+        scenario.assign(nat);
 
         assertThat(scenario.actions()).hasSize(1);
         assertThat(scenario.onlyReport().reason())
                 .isEqualTo(
-                        "UnrecogniedTaskError: Error loading task - network mode awsvpc is not"
+                        "UnrecogniedTaskError: Error loading task - network mode nat is not"
                                 + " supported");
     }
 

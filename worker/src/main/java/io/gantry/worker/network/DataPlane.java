@@ -1,0 +1,170 @@
+package io.gantry.worker.network;
+
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.model.VpcNetwork.Interface;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Reconciles a worker's namespaces, devices and rules with the desired state. Not thread-safe. */
+public final class DataPlane {
+    private final Shell host;
+    private final Tunnel tunnel;
+    private final int mtu;
+    private final NetworkNames names;
+    private final Map<String, Router> routers = new HashMap<>();
+    private final Map<String, VpcNetwork> applied = new HashMap<>();
+    private String appliedHostRules = "";
+
+    DataPlane(Shell host, Tunnel tunnel, int mtu) {
+        this.host = host;
+        this.tunnel = tunnel;
+        this.mtu = mtu;
+        names = new NetworkNames(tunnel.port());
+    }
+
+    /** Removes everything that the worker with this tunnel port has created on this machine. */
+    public static void remove(int tunnelPort) throws IOException {
+        var plane = new DataPlane(Shell.HOST, new Tunnel("127.0.0.1", tunnelPort), 0);
+        plane.reconcile(List.of(), new HostRules.Services(0, null));
+    }
+
+    /**
+     * Applies the desired state. A VPC that fails does not keep the others from being updated.
+     *
+     * @return the errors by VPC id
+     */
+    Map<String, String> reconcile(List<VpcNetwork> vpcs, HostRules.Services services)
+            throws IOException {
+        removeStale(vpcs);
+        Map<String, String> errors = new TreeMap<>();
+        Map<Uplink, LocalVpc> views = new LinkedHashMap<>();
+        for (VpcNetwork vpc : vpcs) {
+            String name = names.router(vpc);
+            try {
+                reconcile(name, new LocalVpc(vpc, tunnel));
+            } catch (IOException | IllegalArgumentException failure) {
+                errors.put(vpc.id(), String.valueOf(failure.getMessage()));
+            }
+            Router router = routers.get(name);
+            if (router != null) {
+                views.put(router.uplink(), new LocalVpc(applied.getOrDefault(name, vpc), tunnel));
+            }
+        }
+        if (!views.isEmpty()) {
+            applyHostRules(views, services);
+        }
+        return errors;
+    }
+
+    private void reconcile(String name, LocalVpc view) throws IOException {
+        if (view.vpc().equals(applied.get(name))) {
+            return;
+        }
+        applied.remove(name);
+        Router router = routers.get(name);
+        if (router == null) {
+            router = Router.open(host, name, view, mtu);
+            routers.put(name, router);
+        }
+        router.reconcile(view);
+        applied.put(name, view.vpc());
+    }
+
+    private void applyHostRules(Map<Uplink, LocalVpc> views, HostRules.Services services)
+            throws IOException {
+        String rules = HostRules.nftables(names, views, services);
+        if (rules.equals(appliedHostRules)) {
+            return;
+        }
+        host.run(rules, "nft", "-f", "-");
+        host.enable("ipv4/ip_forward");
+        if (Shell.find("iptables") != null) {
+            host.run(
+                    HostRules.iptables(names, views.keySet()),
+                    "iptables-restore",
+                    "-w",
+                    "--noflush");
+            if (!host.succeeds("", "iptables", "-w", "-C", "FORWARD", "-j", names.chain())) {
+                host.run("", "iptables", "-w", "-I", "FORWARD", "-j", names.chain());
+            }
+        }
+        appliedHostRules = rules;
+    }
+
+    private void removeStale(List<VpcNetwork> vpcs) throws IOException {
+        Set<String> desired = new HashSet<>();
+        for (VpcNetwork vpc : vpcs) {
+            desired.add(names.router(vpc));
+            new LocalVpc(vpc, tunnel).local().forEach(eni -> desired.add(names.taskNamespace(eni)));
+        }
+        routers.keySet().retainAll(desired);
+        applied.keySet().retainAll(desired);
+        for (String name : namespaces()) {
+            if (desired.contains(name)) {
+                continue;
+            }
+            if (name.startsWith(names.routerPrefix())) {
+                Router.remove(host, name);
+            } else {
+                host.run("", "ip", "netns", "del", name);
+            }
+        }
+        if (vpcs.isEmpty()) {
+            removeHostRules();
+        }
+    }
+
+    private void removeHostRules() throws IOException {
+        appliedHostRules = "";
+        if (Shell.find("nft") == null
+                || !host.succeeds("", "nft", "list", "table", "ip", names.table())) {
+            return;
+        }
+        if (Shell.find("iptables") != null) {
+            host.succeeds("", "iptables", "-w", "-D", "FORWARD", "-j", names.chain());
+            host.succeeds("", "iptables", "-w", "-F", names.chain());
+            host.succeeds("", "iptables", "-w", "-X", names.chain());
+        }
+        host.run("", "nft", "delete", "table", "ip", names.table());
+    }
+
+    private List<String> namespaces() throws IOException {
+        if (!Files.isDirectory(NetworkNames.NAMESPACES)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(NetworkNames.NAMESPACES)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith(names.namespacePrefix()))
+                    .toList();
+        }
+    }
+
+    /** Connects the network namespace at {@code namespace} as the interface {@code eni}. */
+    void attach(VpcNetwork vpc, Interface eni, String mac, Path namespace) throws IOException {
+        Router router = routers.get(names.router(vpc));
+        if (router == null) {
+            throw new IOException(vpc.id() + " has no router on this worker");
+        }
+        router.attach(eni, mac, namespace);
+    }
+
+    /** Creates and connects a namespace for the interface, unless it has one. */
+    Path createNamespace(VpcNetwork vpc, Interface eni, String mac) throws IOException {
+        String name = names.taskNamespace(eni);
+        Path namespace = NetworkNames.NAMESPACES.resolve(name);
+        if (!Files.exists(namespace)) {
+            host.run("", "ip", "netns", "add", name);
+        }
+        attach(vpc, eni, mac, namespace);
+        return namespace;
+    }
+}

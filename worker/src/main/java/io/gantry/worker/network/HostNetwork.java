@@ -1,0 +1,82 @@
+package io.gantry.worker.network;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads what the data plane needs to know about this machine. */
+public final class HostNetwork {
+    /** What is missing in emulated mode. */
+    public static final String EMULATION_LIMITS =
+            "security groups and route tables are not enforced, and private addresses are not reachable";
+
+    private static final int VXLAN_OVERHEAD_BYTES = 50;
+    private static final int MAX_UNDERLAY_MTU = 1_500;
+    private static final Pattern NAME_SERVER =
+            Pattern.compile("(?m)^[ \\t]*nameserver[ \\t]+([0-9]+(\\.[0-9]+){3})(?![0-9:.])");
+
+    private HostNetwork() {}
+
+    /** Why this process cannot enforce awsvpc; null if it can. */
+    public static @Nullable String obstacle() {
+        List<String> missing =
+                Stream.of("ip", "bridge", "nft", "conntrack", "nsenter", "unshare")
+                        .filter(tool -> Shell.find(tool) == null)
+                        .toList();
+        if (!missing.isEmpty()) {
+            return "not installed: "
+                    + String.join(", ", missing)
+                    + " (packages iproute2, nftables, conntrack, util-linux)";
+        }
+        try {
+            return Shell.HOST.succeeds(
+                            "",
+                            "unshare",
+                            "--net",
+                            Shell.require("nft"),
+                            "add",
+                            "table",
+                            "ip",
+                            "probe")
+                    ? null
+                    : "it needs root, network namespaces and nftables";
+        } catch (IOException failure) {
+            return String.valueOf(failure.getMessage());
+        }
+    }
+
+    /** The MTU of tasks whose tunnel uses {@code address}. */
+    static int mtu(String address) throws IOException {
+        NetworkInterface underlay =
+                NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address));
+        if (underlay == null) {
+            throw new IOException(
+                    "tunnel-address " + address + " is not an address of this machine");
+        }
+        return Math.min(MAX_UNDERLAY_MTU, underlay.getMTU()) - VXLAN_OVERHEAD_BYTES;
+    }
+
+    /** The first IPv4 name server. The stub of systemd-resolved answers local clients only. */
+    static @Nullable String resolver() throws IOException {
+        String first = nameServer(Path.of("/etc/resolv.conf"));
+        return "127.0.0.53".equals(first)
+                ? nameServer(Path.of("/run/systemd/resolve/resolv.conf"))
+                : first;
+    }
+
+    static @Nullable String nameServer(Path file) throws IOException {
+        if (!Files.isReadable(file)) {
+            return null;
+        }
+        Matcher line = NAME_SERVER.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+        return line.find() ? line.group(1) : null;
+    }
+}

@@ -1,0 +1,55 @@
+package io.gantry.worker.network;
+
+import io.gantry.common.model.VpcNetwork;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.UUID;
+
+/** Names the kernel objects of one worker after its tunnel port, which is unique on a machine. */
+record NetworkNames(int port) {
+    static final Path NAMESPACES = Path.of("/run/netns");
+
+    String namespacePrefix() {
+        return "gantry-" + port + "-";
+    }
+
+    String routerPrefix() {
+        return namespacePrefix() + "vpc";
+    }
+
+    String router(VpcNetwork vpc) {
+        return routerPrefix() + vpc.vni();
+    }
+
+    /** For the process engine, which has no pause container. */
+    String taskNamespace(VpcNetwork.Interface eni) {
+        return namespacePrefix() + device(eni);
+    }
+
+    /** The nftables table in the host. */
+    String table() {
+        return "gantry_" + port;
+    }
+
+    /** The iptables chain in the host. */
+    String chain() {
+        return "GANTRY-" + port;
+    }
+
+    /** The router's end of a task's veth pair. */
+    static String device(VpcNetwork.Interface eni) {
+        return "t" + HexFormat.of().toHexDigits(hash(eni.id())).substring(2);
+    }
+
+    /** A locally administered unicast address. */
+    static String mac(String key) {
+        String digits = HexFormat.of().toHexDigits(hash(key)).substring(6);
+        return "02" + digits.replaceAll("..", ":$0");
+    }
+
+    static long hash(String key) {
+        return UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8))
+                .getLeastSignificantBits();
+    }
+}

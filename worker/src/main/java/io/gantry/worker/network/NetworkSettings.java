@@ -1,0 +1,66 @@
+package io.gantry.worker.network;
+
+import io.gantry.common.config.Settings;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A worker's settings for network mode awsvpc.
+ *
+ * @param tunnelAddress the address of this machine at which other workers reach it
+ * @param publicRange the CIDR from which tasks get public addresses; null if they get none
+ */
+public record NetworkSettings(
+        Mode mode, String tunnelAddress, int tunnelPort, @Nullable String publicRange) {
+    private static final int DEFAULT_TUNNEL_PORT = 8703;
+
+    /** How the worker runs tasks in network mode awsvpc. */
+    public enum Mode {
+        DISABLED,
+        /** Enforced if the machine allows it, emulated otherwise. */
+        AUTO,
+        ENFORCED,
+        EMULATED
+    }
+
+    public static NetworkSettings from(Settings settings) {
+        Mode mode = settings.choice("AWSVPC", Mode.class, Mode.DISABLED);
+        String address = read(settings, "TUNNEL_ADDRESS", Cidr::address);
+        if (settings.raw("TUNNEL_ADDRESS") == null
+                && (mode == Mode.AUTO || mode == Mode.ENFORCED)) {
+            settings.refuse(
+                    "TUNNEL_ADDRESS",
+                    "awsvpc needs the IPv4 address at which other workers reach this machine");
+        }
+        return new NetworkSettings(
+                mode,
+                address == null ? "127.0.0.1" : address,
+                settings.integer("TUNNEL_PORT", DEFAULT_TUNNEL_PORT, 1, 65_535),
+                read(settings, "PUBLIC_RANGE", NetworkSettings::range));
+    }
+
+    private static String range(String text) {
+        Cidr range = Cidr.parse(text);
+        if (!range.toString().equals(text) || range.length() < 16 || range.length() > 30) {
+            throw new IllegalArgumentException(
+                    "expected a network from /16 to /30, such as 192.168.1.192/27, not '"
+                            + text
+                            + "'");
+        }
+        if (text.startsWith("127.0.")) {
+            throw new IllegalArgumentException("127.0.0.0/16 is used by the machine itself");
+        }
+        return text;
+    }
+
+    private static @Nullable String read(
+            Settings settings, String name, UnaryOperator<String> parser) {
+        String text = settings.raw(name);
+        try {
+            return text == null ? null : parser.apply(text);
+        } catch (IllegalArgumentException invalid) {
+            settings.refuse(name, String.valueOf(invalid.getMessage()));
+            return null;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.gantry.worker.network;
+
+import io.gantry.common.model.VpcNetwork.Interface;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Renders the batches of {@code ip} and {@code bridge} for routers and tasks. */
+final class RouteCommands {
+    static final String TUNNEL_DEVICE = "vx0";
+    private static final String GATEWAY_MAC = "02:67:00:00:00:01";
+
+    /**
+     * A router's route to one task. The metric identifies the interface, so that the kernel's state
+     * alone shows when an address has a new owner.
+     */
+    record Route(String address, String device, long metric) {
+        static Route to(Interface eni, String device) {
+            long metric = 1 + (NetworkNames.hash(eni.id() + ' ' + eni.tunnel()) & 0x3fff_ffff);
+            return new Route(Cidr.address(eni.privateIp()), device, metric);
+        }
+
+        String text() {
+            return address + "/32 dev " + device + " metric " + metric;
+        }
+    }
+
+    private RouteCommands() {}
+
+    /** Runs in the host, where the device's UDP socket stays. NAT would break an outer checksum. */
+    static String createTunnel(String router, LocalVpc view, int mtu) {
+        Tunnel own = view.tunnel();
+        return "link add vx0 netns %s address %s mtu %d type vxlan id %d dstport %d %s nolearning noudpcsum"
+                .formatted(
+                        router,
+                        own.mac(),
+                        mtu,
+                        view.vpc().vni(),
+                        own.port(),
+                        own.isLoopback() ? "" : "local " + own.address());
+    }
+
+    /** The default route comes last: it marks the router as complete. */
+    static List<String> configureRouter(Uplink uplink) {
+        return List.of(
+                "addr add " + uplink.routerAddress() + "/31 dev up0",
+                "link set up0 up",
+                "link set vx0 up",
+                "route add default via " + uplink.hostAddress());
+    }
+
+    /**
+     * Tells the tunnel where the peers are. The kernel short-circuits VXLAN to a local address and
+     * bypasses the receiver's connection tracking, so a worker on this machine is addressed through
+     * the uplink, and {@link HostRules} redirects the packet.
+     */
+    static List<String> peers(LocalVpc view, Uplink uplink) {
+        return view.peers().stream()
+                .map(
+                        peer ->
+                                "fdb replace %s dev vx0 dst %s port %d self permanent"
+                                        .formatted(
+                                                peer.mac(),
+                                                view.isOnThisMachine(peer)
+                                                        ? uplink.routerAddress()
+                                                        : peer.address(),
+                                                peer.port()))
+                .toList();
+    }
+
+    static List<String> removeStale(LocalVpc view, Set<Route> actual) {
+        Set<Route> stale = new HashSet<>(actual);
+        view.local().forEach(eni -> stale.remove(Route.to(eni, NetworkNames.device(eni))));
+        view.remote().forEach(eni -> stale.remove(Route.to(eni, TUNNEL_DEVICE)));
+        List<String> commands = new ArrayList<>();
+        for (Route route : stale) {
+            if (route.device().equals(TUNNEL_DEVICE)) {
+                commands.add("route del " + route.text());
+                commands.add("neigh del " + route.address() + " dev vx0");
+            } else {
+                commands.add("link del " + route.device());
+            }
+        }
+        return commands;
+    }
+
+    static List<Interface> missingRemote(LocalVpc view, Set<Route> actual) {
+        return view.remote().stream()
+                .filter(eni -> !actual.contains(Route.to(eni, TUNNEL_DEVICE)))
+                .toList();
+    }
+
+    static List<String> addRemote(Interface eni) {
+        return route(Route.to(eni, TUNNEL_DEVICE), Tunnel.parse(eni.tunnel()).mac());
+    }
+
+    /** Runs in the router. */
+    static List<String> addLocal(Interface eni, String mac, String taskNamespacePath, int mtu) {
+        String device = NetworkNames.device(eni);
+        if (!mac.matches("\\p{XDigit}{2}(:\\p{XDigit}{2}){5}")) {
+            throw new IllegalArgumentException("'" + mac + "' is not a MAC address");
+        }
+        List<String> commands = new ArrayList<>();
+        commands.add(
+                "link add %s up address %s mtu %d type veth peer name eth0 address %s mtu %d netns %s"
+                        .formatted(device, GATEWAY_MAC, mtu, mac, mtu, taskNamespacePath));
+        commands.addAll(route(Route.to(eni, device), mac));
+        return commands;
+    }
+
+    private static List<String> route(Route route, String mac) {
+        return List.of(
+                "neigh replace %s lladdr %s dev %s nud permanent"
+                        .formatted(route.address(), mac, route.device()),
+                "route replace " + route.text());
+    }
+
+    /** Runs in the task. The default route comes last: it marks the task as attached. */
+    static List<String> configureTask(Interface eni) {
+        Cidr subnet = Cidr.parse(eni.subnetCidr());
+        return List.of(
+                "link set lo up",
+                "addr add %s/%d dev eth0 noprefixroute"
+                        .formatted(Cidr.address(eni.privateIp()), subnet.length()),
+                "link set eth0 up",
+                "neigh replace %s lladdr %s dev eth0 nud permanent"
+                        .formatted(subnet.host(1), GATEWAY_MAC),
+                "route add default via " + subnet.host(1) + " dev eth0 onlink");
+    }
+}

@@ -1,0 +1,174 @@
+package io.gantry.worker.network;
+
+import io.gantry.common.model.VpcNetwork.Interface;
+import io.gantry.worker.network.RouteCommands.Route;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The router namespace of one VPC on this worker. Its state is in the kernel and outlives the
+ * worker.
+ */
+final class Router {
+    private final Shell host;
+    private final Shell inside;
+    private final Uplink uplink;
+    private final int mtu;
+
+    /** A router that has had no route yet tracks no flows. */
+    private boolean unused;
+
+    private Router(Shell host, Shell inside, Uplink uplink, int mtu, boolean unused) {
+        this.host = host;
+        this.inside = inside;
+        this.uplink = uplink;
+        this.mtu = mtu;
+        this.unused = unused;
+    }
+
+    /** Adopts the router if it is complete, and creates it otherwise. */
+    static Router open(Shell host, String name, LocalVpc view, int mtu) throws IOException {
+        Shell inside = Shell.in(name);
+        Uplink adopted = uplinkOf(name);
+        if (adopted != null) {
+            return new Router(host, inside, adopted, mtu, false);
+        }
+        remove(host, name);
+        host.run("", "ip", "netns", "add", name);
+        inside.enable("ipv4/ip_forward");
+        inside.succeeds("1", "tee", "/proc/sys/net/ipv6/conf/default/disable_ipv6");
+        Uplink uplink = createUplink(host, name);
+        host.batch(
+                "ip",
+                List.of(
+                        "addr add " + uplink.hostAddress() + "/31 dev " + uplink.device(),
+                        RouteCommands.createTunnel(name, view, mtu)));
+        // The metadata endpoint is on the loopback, and public addresses may be loopback addresses.
+        host.enable("ipv4/conf/" + uplink.device() + "/route_localnet");
+        inside.run(RouterRules.render(view, uplink), "nft", "-f", "-");
+        inside.batch("ip", RouteCommands.configureRouter(uplink));
+        return new Router(host, inside, uplink, mtu, true);
+    }
+
+    private static @Nullable Uplink uplinkOf(String name) throws IOException {
+        Shell inside = Shell.in(name);
+        if (!Files.exists(NetworkNames.NAMESPACES.resolve(name)) || !inside.succeeds("", "true")) {
+            return null;
+        }
+        JsonNode gateway = inside.list("route show default").path(0).path("gateway");
+        return gateway.isString() ? Uplink.ofHostAddress(gateway.asString()) : null;
+    }
+
+    private static Uplink createUplink(Shell host, String name) throws IOException {
+        int first = Math.floorMod(NetworkNames.hash(name), Uplink.SLOTS);
+        for (int attempt = 0; attempt < Uplink.SLOTS; attempt++) {
+            var uplink = new Uplink((first + attempt) % Uplink.SLOTS);
+            try {
+                host.batch(
+                        "ip",
+                        List.of(
+                                "link add "
+                                        + uplink.device()
+                                        + " up type veth peer name up0 netns "
+                                        + name));
+                return uplink;
+            } catch (IOException failure) {
+                if (!host.succeeds("", "ip", "link", "show", uplink.device())) {
+                    throw failure;
+                }
+            }
+        }
+        throw new IOException("this machine has no uplink address left for another VPC");
+    }
+
+    /**
+     * Deletes the devices first, because an open socket would keep the namespace and them alive.
+     */
+    static void remove(Shell host, String name) throws IOException {
+        Uplink uplink = uplinkOf(name);
+        if (uplink != null) {
+            PublicRoutes.reconcile(host, uplink, Set.of());
+        }
+        if (Files.exists(NetworkNames.NAMESPACES.resolve(name))) {
+            Shell.in(name).delete(List.of("link del vx0", "link del up0"));
+            host.run("", "ip", "netns", "del", name);
+        }
+    }
+
+    Uplink uplink() {
+        return uplink;
+    }
+
+    /**
+     * An address is routed to a new owner only after its rules are in and its old flows are gone.
+     */
+    void reconcile(LocalVpc view) throws IOException {
+        Set<Route> actual = routes();
+        inside.delete(RouteCommands.removeStale(view, actual));
+        inside.run(RouterRules.render(view, uplink), "nft", "-f", "-");
+        List<Interface> missing = RouteCommands.missingRemote(view, actual);
+        if (!unused) {
+            for (Interface eni : missing) {
+                deleteFlows(eni);
+            }
+        }
+        unused = false;
+        inside.batch("bridge", RouteCommands.peers(view, uplink));
+        inside.batch(
+                "ip",
+                missing.stream().flatMap(eni -> RouteCommands.addRemote(eni).stream()).toList());
+        PublicRoutes.reconcile(host, uplink, view.publicAddresses().keySet());
+    }
+
+    private Set<Route> routes() throws IOException {
+        Set<Route> routes = new HashSet<>();
+        for (JsonNode row : inside.list("route show")) {
+            if (row.has("metric")) {
+                routes.add(
+                        new Route(
+                                row.path("dst").asString(),
+                                row.path("dev").asString(),
+                                row.path("metric").asLong()));
+            }
+        }
+        return routes;
+    }
+
+    /** Connects a task's network namespace, unless it is connected. */
+    void attach(Interface eni, String mac, Path namespace) throws IOException {
+        var task = new Shell(namespace);
+        if (!task.list("route show default").isEmpty()) {
+            return;
+        }
+        inside.delete(List.of("link del " + NetworkNames.device(eni)));
+        deleteFlows(eni);
+        if (eni.publicIp() != null) {
+            deleteFlows("--orig-dst", eni.publicIp());
+        }
+        inside.batch("ip", RouteCommands.addLocal(eni, mac, namespace.toString(), mtu));
+        task.batch("ip", RouteCommands.configureTask(eni));
+    }
+
+    /** Flows of an address's previous owner would bypass the security groups of the new one. */
+    private void deleteFlows(Interface eni) throws IOException {
+        deleteFlows("--orig-src", eni.privateIp());
+        deleteFlows("--reply-src", eni.privateIp());
+    }
+
+    private void deleteFlows(String filter, String address) throws IOException {
+        try {
+            inside.run("", "conntrack", "-D", filter, Cidr.address(address));
+        } catch (IOException failure) {
+            // It also fails when nothing matched.
+            if (!String.valueOf(failure.getMessage()).contains(" 0 flow entries")) {
+                throw failure;
+            }
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package io.gantry.worker.network;
+
+import io.gantry.common.model.VpcNetwork.Group;
+import io.gantry.common.model.VpcNetwork.Interface;
+import io.gantry.common.model.VpcNetwork.Rule;
+import io.gantry.worker.runtime.TaskNetworks;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Renders the nftables transaction of one router: security groups, NAT and source validation. It
+ * flushes and refills the table, because deleting and recreating it drops packets. Sets and chains
+ * are numbered, so that ids stay out of the script and unused ones do not accumulate.
+ */
+final class RouterRules {
+    private static final int ICMP = 1;
+    private static final int TCP = 6;
+    private static final int UDP = 17;
+
+    private static final String DECLARATIONS =
+            """
+            table ip vpc {
+              map from_task { type ipv4_addr : verdict; }
+              map to_task { type ipv4_addr : verdict; }
+              map public { type ipv4_addr : ipv4_addr; }
+              set routed { type ipv4_addr; }
+              set cidrs { type ipv4_addr; flags interval; }
+            }
+            flush table ip vpc
+            flush map ip vpc from_task
+            flush map ip vpc to_task
+            flush map ip vpc public
+            flush set ip vpc routed
+            flush set ip vpc cidrs
+            """;
+
+    private final StringBuilder script = new StringBuilder(DECLARATIONS);
+    private final Map<String, Group> groups = new HashMap<>();
+    private final Map<String, List<String>> members = new HashMap<>();
+    private final Map<String, String> memberSets = new HashMap<>();
+    private final Map<String, String> groupChains = new HashMap<>();
+
+    private RouterRules(LocalVpc view) {
+        view.vpc().groups().forEach(group -> groups.put(group.id(), group));
+        for (Interface eni : view.vpc().interfaces()) {
+            for (String group : eni.groups()) {
+                members.computeIfAbsent(group, _ -> new ArrayList<>())
+                        .add(Cidr.address(eni.privateIp()));
+            }
+        }
+    }
+
+    static String render(LocalVpc view, Uplink uplink) {
+        var rules = new RouterRules(view);
+        rules.script.append(baseChains(view, uplink));
+        view.vpc().cidrs().forEach(cidr -> rules.element("cidrs", Cidr.parse(cidr).toString()));
+        view.publicAddresses().forEach((from, to) -> rules.element("public", from + " : " + to));
+        Map<List<String>, String> combinations = new LinkedHashMap<>();
+        for (Interface eni : view.local()) {
+            String address = Cidr.address(eni.privateIp());
+            String unused = "c" + combinations.size();
+            String chain =
+                    combinations.computeIfAbsent(
+                            eni.groups(), ids -> rules.combination(unused, ids));
+            rules.element("to_task", address + " : jump " + chain + "_in");
+            rules.element("from_task", address + " : jump " + chain + "_out");
+            if (eni.egress()) {
+                rules.element("routed", address);
+            }
+        }
+        return rules.script.toString();
+    }
+
+    /**
+     * Adds the chains shared by the interfaces with these groups. An unknown group allows nothing.
+     */
+    private String combination(String chain, List<String> ids) {
+        addChains(chain);
+        for (String id : ids) {
+            Group group = groups.get(id);
+            if (group != null) {
+                String target = groupChain(group);
+                add("rule", chain + "_in jump " + target + "_in");
+                add("rule", chain + "_out jump " + target + "_out");
+            }
+        }
+        return chain;
+    }
+
+    /** Egress and ingress are two base chains, so that a packet must pass both. */
+    private static String baseChains(LocalVpc view, Uplink uplink) {
+        return """
+            table ip vpc {
+              chain source {
+                type filter hook prerouting priority raw
+                fib saddr . iif oif missing drop
+                iifname "up0" ip saddr @cidrs drop
+              }
+              chain destination {
+                type nat hook prerouting priority dstnat
+                iifname "up0" dnat ip to ip daddr map @public
+                iifname "t*" ip daddr %1$s tcp dport 80 dnat ip to %3$s
+                iifname "t*" ip daddr { %2$s, 169.254.169.253 } meta l4proto { tcp, udp } th dport 53 dnat ip to %3$s
+              }
+              chain input { type filter hook input priority 0; policy drop; }
+              chain egress {
+                type filter hook forward priority 0; policy drop
+                ct state vmap { established : accept, related : accept, invalid : drop }
+                ct status dnat accept
+                iifname "vx0" oifname "t*" accept
+                oifname "up0" ip daddr @cidrs drop
+                oifname "up0" ip daddr 169.254.0.0/16 drop
+                oifname "up0" ip saddr != @routed drop
+                iifname "t*" ip saddr vmap @from_task
+              }
+              chain ingress {
+                type filter hook forward priority 1; policy drop
+                ct state established,related accept
+                oifname != "t*" accept
+                ip daddr vmap @to_task
+              }
+              chain outbound { type nat hook postrouting priority srcnat; oifname "up0" masquerade; }
+            }
+            """
+                .formatted(TaskNetworks.ENDPOINT_ADDRESS, view.resolver(), uplink.hostAddress());
+    }
+
+    private String groupChain(Group group) {
+        String known = groupChains.get(group.id());
+        if (known != null) {
+            return known;
+        }
+        String chain = "g" + groupChains.size();
+        groupChains.put(group.id(), chain);
+        addChains(chain);
+        group.ingress().forEach(rule -> allow(chain + "_in ip saddr ", rule));
+        group.egress().forEach(rule -> allow(chain + "_out ip daddr ", rule));
+        return chain;
+    }
+
+    /** Tasks have no IPv6 addresses, so a rule for an IPv6 range matches nothing. */
+    private void allow(String prefix, Rule rule) {
+        if (rule.group() != null) {
+            add("rule", prefix + '@' + memberSet(rule.group()) + traffic(rule) + " accept");
+        } else if (rule.cidr() != null && !rule.cidr().contains(":")) {
+            add("rule", prefix + Cidr.parse(rule.cidr()) + traffic(rule) + " accept");
+        }
+    }
+
+    private static String traffic(Rule rule) {
+        String protocol = rule.protocol() < 0 ? "" : " ip protocol " + rule.protocol();
+        if (rule.fromPort() < 0) {
+            return protocol;
+        }
+        return switch (rule.protocol()) {
+            case TCP, UDP ->
+                    protocol
+                            + " th dport "
+                            + rule.fromPort()
+                            + (rule.toPort() > rule.fromPort() ? "-" + rule.toPort() : "");
+            case ICMP ->
+                    " icmp type "
+                            + rule.fromPort()
+                            + (rule.toPort() < 0 ? "" : " icmp code " + rule.toPort());
+            default -> protocol;
+        };
+    }
+
+    private String memberSet(String group) {
+        String known = memberSets.get(group);
+        if (known != null) {
+            return known;
+        }
+        String set = "members" + memberSets.size();
+        memberSets.put(group, set);
+        add("set", set + " { type ipv4_addr; }");
+        script.append("flush set ip vpc ").append(set).append('\n');
+        List<String> addresses = members.get(group);
+        if (addresses != null) {
+            element(set, String.join(", ", addresses));
+        }
+        return set;
+    }
+
+    private void addChains(String name) {
+        add("chain", name + "_in");
+        add("chain", name + "_out");
+    }
+
+    private void element(String set, String elements) {
+        add("element", set + " { " + elements + " }");
+    }
+
+    private void add(String kind, String text) {
+        script.append("add ").append(kind).append(" ip vpc ").append(text).append('\n');
+    }
+}

@@ -1,0 +1,248 @@
+package io.gantry.worker.network;
+
+import io.gantry.common.acs.AcsNetworkInterface;
+import io.gantry.common.acs.AcsTask;
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.model.VpcNetwork.Interface;
+import io.gantry.common.time.LoopThread;
+import io.gantry.worker.network.NetworkSettings.Mode;
+import io.gantry.worker.runtime.TaskNetworks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the desired state of VPCs from the control plane and attaches tasks to them. One thread
+ * makes all changes; it skips states that were superseded and retries what failed.
+ */
+public final class VpcNetworks implements TaskNetworks, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(VpcNetworks.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration RETRY = Duration.ofSeconds(2);
+    private static final String WITH_RESOLVER =
+            "mount --bind \"$0\" /etc/resolv.conf && exec \"$@\"";
+
+    private final NetworkSettings settings;
+    private final Path directory;
+    private final IntSupplier endpointPort;
+    private final Tunnel tunnel;
+
+    /** Null if awsvpc is emulated. */
+    private final @Nullable DataPlane plane;
+
+    private final LoopThread loop = new LoopThread("network");
+    private final AtomicReference<@Nullable List<VpcNetwork>> pending = new AtomicReference<>();
+    private volatile Applied applied = new Applied(List.of(), Map.of(), new CountDownLatch(1));
+
+    /** The outcome of one reconciliation, with errors by VPC id. */
+    private record Applied(
+            List<VpcNetwork> vpcs, Map<String, String> errors, CountDownLatch superseded) {}
+
+    private record Attachment(VpcNetwork vpc, Interface eni) {}
+
+    /**
+     * Changes nothing on the machine before the first {@link #update}.
+     *
+     * @param directory for the files of tasks
+     * @param endpointPort the metadata endpoint's port on the loopback; 0 if there is none
+     * @throws IllegalStateException if awsvpc is to be enforced and cannot be
+     */
+    public VpcNetworks(NetworkSettings settings, Path directory, IntSupplier endpointPort) {
+        this.settings = settings;
+        this.directory = directory.toAbsolutePath();
+        this.endpointPort = endpointPort;
+        tunnel = new Tunnel(settings.tunnelAddress(), settings.tunnelPort());
+        plane = dataPlane(settings.mode(), tunnel);
+    }
+
+    private static @Nullable DataPlane dataPlane(Mode mode, Tunnel tunnel) {
+        String obstacle =
+                mode == Mode.EMULATED ? "the setting awsvpc says so" : HostNetwork.obstacle();
+        if (obstacle != null && mode == Mode.ENFORCED) {
+            throw new IllegalStateException("network mode awsvpc cannot be enforced: " + obstacle);
+        }
+        if (obstacle != null) {
+            log.atWarn()
+                    .addKeyValue("why", obstacle)
+                    .log("awsvpc is emulated: " + HostNetwork.EMULATION_LIMITS);
+            return null;
+        }
+        try {
+            return new DataPlane(Shell.HOST, tunnel, HostNetwork.mtu(tunnel.address()));
+        } catch (IOException failure) {
+            throw new IllegalStateException(failure.getMessage(), failure);
+        }
+    }
+
+    /** The attributes with which the worker registers. */
+    public Map<String, String> attributes() {
+        Map<String, String> attributes = new TreeMap<>();
+        attributes.put(VpcNetwork.MODE_ATTRIBUTE, plane == null ? "emulated" : "enforced");
+        if (plane != null) {
+            attributes.put(VpcNetwork.TUNNEL_ATTRIBUTE, tunnel.toString());
+        }
+        if (settings.publicRange() != null) {
+            attributes.put(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE, settings.publicRange());
+        }
+        return attributes;
+    }
+
+    /** Replaces the desired state; returns at once. */
+    public void update(List<VpcNetwork> vpcs) {
+        pending.set(vpcs);
+        loop.run(this::reconcile);
+    }
+
+    private void reconcile() {
+        List<VpcNetwork> vpcs = pending.getAndSet(null);
+        if (vpcs == null) {
+            return;
+        }
+        Map<String, String> errors = apply(vpcs);
+        Applied previous = applied;
+        applied = new Applied(vpcs, errors, new CountDownLatch(1));
+        previous.superseded().countDown();
+        if (!errors.isEmpty()) {
+            if (!errors.equals(previous.errors())) {
+                log.atWarn().addKeyValue("errors", errors).log("VPC state not applied, retrying");
+            }
+            pending.compareAndSet(null, vpcs);
+            loop.after(RETRY, this::reconcile);
+        }
+    }
+
+    private Map<String, String> apply(List<VpcNetwork> vpcs) {
+        try {
+            return plane == null
+                    ? Map.of()
+                    : plane.reconcile(
+                            vpcs,
+                            new HostRules.Services(
+                                    endpointPort.getAsInt(), HostNetwork.resolver()));
+        } catch (IOException | RuntimeException failure) {
+            Map<String, String> errors = new TreeMap<>(Map.of("host", failure.toString()));
+            vpcs.forEach(vpc -> errors.put(vpc.id(), String.valueOf(failure.getMessage())));
+            return errors;
+        }
+    }
+
+    @Override
+    public Addresses await(AcsTask task) throws InterruptedException {
+        Attachment attachment = attachment(task);
+        Interface eni = attachment.eni();
+        String resolver = new LocalVpc(attachment.vpc(), tunnel).resolver();
+        return new Addresses(plane != null, eni.privateIp(), eni.publicIp(), resolver);
+    }
+
+    private Attachment attachment(AcsTask task) throws InterruptedException {
+        String id = task.arn().substring(task.arn().lastIndexOf('/') + 1);
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            Applied state = applied;
+            Attachment found = find(state.vpcs(), id);
+            String error =
+                    found == null
+                            ? "the control plane has not sent its network interface"
+                            : state.errors().get(found.vpc().id());
+            if (found != null && error == null) {
+                return found;
+            }
+            if (!state.superseded().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                throw TaskNetworks.failure(String.valueOf(error));
+            }
+        }
+    }
+
+    private static @Nullable Attachment find(List<VpcNetwork> vpcs, String taskId) {
+        for (VpcNetwork vpc : vpcs) {
+            for (Interface eni : vpc.interfaces()) {
+                if (eni.task().equals(taskId)) {
+                    return new Attachment(vpc, eni);
+                }
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void attach(AcsTask task, long pid) throws InterruptedException {
+        Attachment attachment = attachment(task);
+        Path namespace = Path.of("/proc/" + pid + "/ns/net");
+        onLoop(
+                () -> {
+                    Objects.requireNonNull(plane)
+                            .attach(attachment.vpc(), attachment.eni(), mac(task), namespace);
+                    return namespace;
+                });
+    }
+
+    @Override
+    public List<String> createNamespace(AcsTask task) throws IOException, InterruptedException {
+        Attachment attachment = attachment(task);
+        String resolver = new LocalVpc(attachment.vpc(), tunnel).resolver();
+        Path resolvConf = directory.resolve("resolv-" + resolver + ".conf");
+        Path namespace =
+                onLoop(
+                        () -> {
+                            if (!Files.exists(resolvConf) || Files.size(resolvConf) == 0) {
+                                Files.createDirectories(directory);
+                                Files.writeString(resolvConf, "nameserver " + resolver + '\n');
+                            }
+                            return Objects.requireNonNull(plane)
+                                    .createNamespace(attachment.vpc(), attachment.eni(), mac(task));
+                        });
+        return List.of(
+                Shell.require("nsenter"),
+                "--net=" + namespace,
+                Shell.require("unshare"),
+                "--mount",
+                "--propagation=slave",
+                Shell.require("sh"),
+                "-c",
+                WITH_RESOLVER.replace("mount", Shell.require("mount")),
+                resolvConf.toString());
+    }
+
+    private static String mac(AcsTask task) {
+        List<AcsNetworkInterface> interfaces = task.elasticNetworkInterfaces();
+        String assigned = interfaces.isEmpty() ? null : interfaces.getFirst().macAddress();
+        return assigned == null ? NetworkNames.mac(task.arn()) : assigned;
+    }
+
+    private Path onLoop(Callable<Path> change) throws InterruptedException {
+        var result = new FutureTask<>(change);
+        loop.run(result);
+        try {
+            return result.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException failure) {
+            throw TaskNetworks.failure(
+                    String.valueOf(
+                            Objects.requireNonNullElse(failure.getCause(), failure).getMessage()));
+        } catch (TimeoutException late) {
+            result.cancel(false);
+            throw TaskNetworks.failure("timed out after " + TIMEOUT.toSeconds() + " s");
+        }
+    }
+
+    /** Leaves the routers in place, so that the tasks keep their network. */
+    @Override
+    public void close() {
+        loop.close();
+    }
+}

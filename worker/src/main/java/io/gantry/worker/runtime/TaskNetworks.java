@@ -1,0 +1,67 @@
+package io.gantry.worker.runtime;
+
+import io.gantry.common.acs.AcsTask;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Connects tasks in network mode awsvpc to their VPCs. All methods block. */
+public interface TaskNetworks {
+    /** Where a task with a network namespace of its own finds metadata and credentials. */
+    String ENDPOINT_ADDRESS = "169.254.170.2";
+
+    /** Rejects every task in network mode awsvpc. */
+    TaskNetworks DISABLED =
+            new TaskNetworks() {
+                @Override
+                public Addresses await(AcsTask task) {
+                    throw disabled();
+                }
+
+                @Override
+                public void attach(AcsTask task, long pid) {
+                    throw disabled();
+                }
+
+                @Override
+                public List<String> createNamespace(AcsTask task) {
+                    throw disabled();
+                }
+            };
+
+    /**
+     * The addresses of a task.
+     *
+     * @param enforced false if awsvpc is emulated: the task is then not to be attached
+     */
+    record Addresses(
+            boolean enforced, String privateIp, @Nullable String publicIp, String resolver) {}
+
+    /** Waits until the task's VPC and security groups are in effect on this worker. */
+    Addresses await(AcsTask task) throws InterruptedException;
+
+    /** Connects the network namespace of a process to the task's VPC, unless it is connected. */
+    void attach(AcsTask task, long pid) throws IOException, InterruptedException;
+
+    /**
+     * Creates and connects a network namespace for the task, unless it has one. The namespace is
+     * deleted when the task leaves its VPC.
+     *
+     * @return the prefix that runs a command in it
+     */
+    List<String> createNamespace(AcsTask task) throws IOException, InterruptedException;
+
+    static boolean isAwsvpc(AcsTask task) {
+        return "awsvpc".equals(task.networkMode());
+    }
+
+    /** The error with which ECS stops a task whose network cannot be set up. */
+    static NamedFailureException failure(String cause) {
+        return new NamedFailureException(
+                "ResourceInitializationError", "failed to configure the task's network: " + cause);
+    }
+
+    private static NamedFailureException disabled() {
+        return failure("network mode awsvpc is disabled on this worker; see the setting awsvpc");
+    }
+}
