@@ -48,6 +48,7 @@
         <picocli.version>4.7.7</picocli.version>
         <ratis.version>3.3.0</ratis.version>
         <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
+        <re2j.version>1.8</re2j.version>
         <simpleclient.version>0.16.0</simpleclient.version>
         <slf4j.version>2.0.20</slf4j.version>
         <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
@@ -97,6 +98,12 @@
                 <groupId>io.gantry</groupId>
                 <artifactId>bench</artifactId>
                 <version>${project.version}</version>
+            </dependency>
+
+            <dependency>
+                <groupId>com.google.re2j</groupId>
+                <artifactId>re2j</artifactId>
+                <version>${re2j.version}</version>
             </dependency>
 
             <!-- At run time only the SDK's model classes are needed, not its HTTP clients. -->
@@ -256,7 +263,6 @@
                 <groupId>software.amazon.awssdk</groupId>
                 <artifactId>url-connection-client</artifactId>
                 <version>${awssdk.http.version}</version>
-                <scope>test</scope>
             </dependency>
             <dependency>
                 <groupId>software.amazon.awssdk</groupId>

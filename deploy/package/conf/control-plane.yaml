@@ -58,6 +58,14 @@ data-dir: /var/lib/gantry/control-plane
 #event-space: 1g
 #audit-retention: 90d
 
+# How much the compressed events of CloudWatch Logs may take, and an S3-compatible bucket to keep
+# them in instead of the nodes' disks. The same on all nodes.
+#log-quota: 10g
+#object-store: https://s3.example.com/bucket/prefix
+#object-store-region: us-east-1
+#object-store-access-key: KEY
+#object-store-secret-key: SECRET
+
 # Workers that are silent: from 5s to 10m until one counts as disconnected; from 10s to 24h, or
 # never, until it counts as lost and its service tasks are replaced; and what becomes of those when it
 # is back: stop-returned, they ended before others were started, or keep-returned, they go on

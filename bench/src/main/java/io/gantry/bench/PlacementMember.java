@@ -80,7 +80,8 @@ final class PlacementMember {
                             new IdSource(Clock.system(), random),
                             random,
                             new NodeContext.Loops(leader, patrol, sessions),
-                            Waiting.BLOCKING);
+                            Waiting.BLOCKING,
+                            NodeContext.Storage.inMemory());
             var ecs = new EcsModule.Settings(new Nowhere(), webhooks, new HookTargets(Map.of()));
             var logic =
                     NodeLogic.start(

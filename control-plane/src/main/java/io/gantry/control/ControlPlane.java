@@ -131,6 +131,7 @@ public final class ControlPlane implements AutoCloseable {
         var metrics = new Metrics();
         CommandLog commands = metrics.metered(raft, clock);
         var credentials = new RootCredentials(config.rootCredentials());
+        NodeStorage storage = NodeStorage.open(config, raft, closing);
         NodeLogic logic =
                 NodeLogic.start(
                         new NodeContext(
@@ -142,7 +143,8 @@ public final class ControlPlane implements AutoCloseable {
                                 ids,
                                 random,
                                 new NodeContext.Loops(leaderLoop, patrolLoop, sessionLoop),
-                                Waiting.BLOCKING),
+                                Waiting.BLOCKING,
+                                storage.storage()),
                         raft.clock(),
                         raft::commonLevel,
                         new Choices(
@@ -228,6 +230,7 @@ public final class ControlPlane implements AutoCloseable {
                                 caller -> Callers.realm(raft.state(), caller),
                                 closing.on(new EventPeers(raft, config.node()))));
         downloads.put("snapshot", closing.on(new SaveSnapshot(raft, clock)));
+        downloads.putAll(storage.downloads());
         downloads.put("audit", audit.download());
         HttpServer http =
                 closing.on(

@@ -55,7 +55,8 @@ public record ControlPlaneConfig(
         long minFreeSpace,
         Map<String, URI> functions,
         Throttling throttling,
-        Records records) {
+        Records records,
+        StorageConfig storage) {
     private static final Duration SHORTEST_RETENTION = Duration.ofHours(1);
     private static final Duration LONGEST_RETENTION = Duration.ofDays(30);
     private static final int DEFAULT_BASE_PORT = 8700;
@@ -243,7 +244,8 @@ public record ControlPlaneConfig(
                 settings.size("MIN_FREE_SPACE", RaftConfig.Limits.USUAL_FREE_BYTES),
                 functions(settings),
                 Throttling.of(settings.list("THROTTLING", Throttling::parse)),
-                Records.from(settings));
+                Records.from(settings),
+                StorageConfig.from(settings));
     }
 
     /** {@code NAME=URL} each. */

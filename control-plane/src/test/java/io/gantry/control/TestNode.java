@@ -58,6 +58,11 @@ public final class TestNode {
 
     /** A node that continues from a state. */
     public TestNode(State state) {
+        this(state, NodeContext.Storage.inMemory());
+    }
+
+    /** The same with a given object store. */
+    public TestNode(State state, NodeContext.Storage storage) {
         log = new LocalLog(time, state);
         var random = new Random(1 + state.sequence());
         context =
@@ -70,7 +75,8 @@ public final class TestNode {
                         new IdSource(time, random),
                         random,
                         new NodeContext.Loops(time, time, time),
-                        Waiting.BLOCKING);
+                        Waiting.BLOCKING,
+                        storage);
         var identity =
                 new InstallationIdentity(
                         REGION, ACCOUNT, new InstallationIdentity.AccessKey("AKIA", "secret"));
@@ -139,6 +145,6 @@ public final class TestNode {
         try (var channel = Files.newByteChannel(file, StandardOpenOption.DELETE_ON_CLOSE)) {
             copy.restore("snapshot", channel);
         }
-        return new TestNode(copy.state());
+        return new TestNode(copy.state(), context.storage());
     }
 }

@@ -4,6 +4,8 @@ import io.gantry.common.model.IdSource;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.common.time.Waiting;
+import io.gantry.control.kernel.blob.BlobStore;
+import io.gantry.control.kernel.blob.MemoryBlobStore;
 import io.gantry.control.kernel.live.LiveStore;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
@@ -25,7 +27,22 @@ public record NodeContext(
         IdSource ids,
         RandomGenerator random,
         Loops loops,
-        Waiting waiting) {
+        Waiting waiting,
+        Storage storage) {
+    /**
+     * Where bulk data is kept.
+     *
+     * @param logQuotaBytes how much of the store the log events of all accounts may take
+     */
+    public record Storage(BlobStore blobs, long logQuotaBytes) {
+        public static final long DEFAULT_LOG_QUOTA_BYTES = 10L << 30;
+
+        /** A store on the heap, for tests and the simulator. */
+        public static Storage inMemory() {
+            return new Storage(new MemoryBlobStore(), DEFAULT_LOG_QUOTA_BYTES);
+        }
+    }
+
     /**
      * The node's single-threaded executors.
      *

@@ -5,6 +5,7 @@ import io.gantry.control.ControlPlane;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.ControlPlaneConfig.Auth;
 import io.gantry.control.ControlPlaneConfig.Peer;
+import io.gantry.control.StorageConfig;
 import io.gantry.control.services.ecs.core.gate.Throttling;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -103,7 +104,8 @@ final class ControlNode implements AutoCloseable {
                         0,
                         Map.of(),
                         Throttling.OFF,
-                        ControlPlaneConfig.Records.USUAL);
+                        ControlPlaneConfig.Records.USUAL,
+                        StorageConfig.DEFAULT);
         return new ControlNode(url, ControlPlane.start(config));
     }
 

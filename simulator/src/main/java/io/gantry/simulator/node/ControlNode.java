@@ -126,7 +126,8 @@ public final class ControlNode {
                                 ids,
                                 own,
                                 loops,
-                                world.strands()),
+                                world.strands(),
+                                NodeContext.Storage.inMemory()),
                         log.clock(),
                         () -> CompletableFuture.completedFuture(Release.OWN.level()),
                         new Choices(

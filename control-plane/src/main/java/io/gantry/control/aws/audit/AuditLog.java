@@ -26,7 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** Chooses which calls are worth a record, and hands them to the one who writes it. */
 public final class AuditLog implements AutoCloseable {
     private static final JsonFactory FACTORY = new JsonFactory();
-    private static final List<String> READING = List.of("Describe", "List", "Get", "Discover");
+    private static final List<String> READING =
+            List.of("Describe", "List", "Get", "Discover", "Filter");
 
     /** What agents report all the time is in the events of tasks. */
     private static final Set<String> REPORTS =
@@ -45,6 +46,8 @@ public final class AuditLog implements AutoCloseable {
                     "list-keys",
                     "events",
                     "event-copies",
+                    "blob",
+                    "blob-copy",
                     "audit");
 
     private final Clock clock;
@@ -82,6 +85,7 @@ public final class AuditLog implements AutoCloseable {
         if (identity == null
                 || call.service().isEmpty()
                 || READING.stream().anyMatch(name::startsWith)
+                || name.equals("PutLogEvents")
                 || (failure == null && REPORTS.contains(name))) {
             return;
         }

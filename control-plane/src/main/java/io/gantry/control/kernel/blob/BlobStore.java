@@ -1,0 +1,26 @@
+package io.gantry.control.kernel.blob;
+
+import java.io.IOException;
+import java.util.List;
+
+/** Stores immutable blobs. All methods may block and are safe for use by many threads. */
+public interface BlobStore {
+    /**
+     * Stores a blob durably.
+     *
+     * @param id lower-case letters, digits and hyphens; never used for other content
+     */
+    void put(String id, byte[] content) throws IOException;
+
+    /** Reads part of a blob; fails if the blob is missing or shorter. */
+    byte[] read(String id, int position, int length) throws IOException;
+
+    /** The ids with a prefix that {@link #delete} can remove. */
+    List<String> list(String prefix) throws IOException;
+
+    /** Deletes a blob if it exists. Where each node has a copy, each node deletes its own. */
+    void delete(String id) throws IOException;
+
+    /** Copies a blob to this node, if the store keeps a copy on each node and this one lacks it. */
+    default void repair(String id) throws IOException {}
+}

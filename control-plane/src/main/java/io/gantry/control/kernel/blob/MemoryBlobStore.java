@@ -1,0 +1,41 @@
+package io.gantry.control.kernel.blob;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** Keeps blobs on the heap, for tests and the simulator. */
+public final class MemoryBlobStore implements BlobStore {
+    private final Map<String, byte[]> blobs = new ConcurrentSkipListMap<>();
+
+    @Override
+    public void put(String id, byte[] content) {
+        blobs.put(id, content.clone());
+    }
+
+    @Override
+    public byte[] read(String id, int position, int length) throws IOException {
+        byte[] content = blobs.get(id);
+        if (content == null) {
+            throw new NoSuchFileException(id);
+        }
+        if (position + length > content.length) {
+            throw new EOFException(id);
+        }
+        return Arrays.copyOfRange(content, position, position + length);
+    }
+
+    @Override
+    public List<String> list(String prefix) {
+        return blobs.keySet().stream().filter(id -> id.startsWith(prefix)).toList();
+    }
+
+    @Override
+    public void delete(String id) {
+        blobs.remove(id);
+    }
+}

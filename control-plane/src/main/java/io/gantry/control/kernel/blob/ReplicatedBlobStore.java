@@ -1,0 +1,120 @@
+package io.gantry.control.kernel.blob;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/** Keeps a copy of each blob on each node. A write succeeds once a majority has fsynced it. */
+public final class ReplicatedBlobStore implements BlobStore {
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(4);
+
+    /** Another member of the control plane. */
+    public interface Peer {
+        /** Asks the peer to copy a blob from this node; completes when the peer has fsynced it. */
+        CompletableFuture<?> replicate(String id);
+
+        /** Reads the peer's own copy. */
+        byte[] fetch(String id) throws IOException;
+    }
+
+    private final DirectoryBlobStore local;
+    private final Supplier<List<Peer>> peers;
+
+    /** Index of the peer that answered last, so that reads do not keep waiting for a dead one. */
+    private volatile int preferred;
+
+    public ReplicatedBlobStore(DirectoryBlobStore local, Supplier<List<Peer>> peers) {
+        this.local = local;
+        this.peers = peers;
+    }
+
+    @Override
+    public void put(String id, byte[] content) throws IOException {
+        local.put(id, content);
+        try {
+            awaitMajority(id, peers.get());
+        } catch (IOException failed) {
+            local.delete(id);
+            throw failed;
+        }
+    }
+
+    private static void awaitMajority(String id, List<Peer> others) throws IOException {
+        if (others.isEmpty()) {
+            return;
+        }
+        int needed = (others.size() + 1) / 2;
+        var copies = new AtomicInteger();
+        var failures = new AtomicInteger();
+        var majority = new CompletableFuture<Boolean>();
+        for (Peer peer : others) {
+            var _ =
+                    peer.replicate(id)
+                            .whenComplete(
+                                    (_, failure) -> {
+                                        if (failure == null && copies.incrementAndGet() == needed) {
+                                            majority.complete(true);
+                                        } else if (failure != null
+                                                && failures.incrementAndGet()
+                                                        > others.size() - needed) {
+                                            majority.completeExceptionally(failure);
+                                        }
+                                    });
+        }
+        try {
+            majority.get(WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException failed) {
+            throw new IOException("no majority of the nodes stored the blob", failed);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while replicating " + id);
+        }
+    }
+
+    @Override
+    public byte[] read(String id, int position, int length) throws IOException {
+        repair(id);
+        return local.read(id, position, length);
+    }
+
+    @Override
+    public void repair(String id) throws IOException {
+        if (!local.contains(id)) {
+            local.put(id, fetch(id));
+        }
+    }
+
+    private byte[] fetch(String id) throws IOException {
+        var missing = new IOException("no reachable node has blob " + id);
+        List<Peer> others = peers.get();
+        int first = preferred;
+        for (int i = 0; i < others.size(); i++) {
+            int index = (first + i) % others.size();
+            try {
+                byte[] content = others.get(index).fetch(id);
+                preferred = index;
+                return content;
+            } catch (IOException failed) {
+                missing.addSuppressed(failed);
+            }
+        }
+        throw missing;
+    }
+
+    @Override
+    public List<String> list(String prefix) throws IOException {
+        return local.list(prefix);
+    }
+
+    @Override
+    public void delete(String id) throws IOException {
+        local.delete(id);
+    }
+}
