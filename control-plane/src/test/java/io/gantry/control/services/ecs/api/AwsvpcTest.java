@@ -19,6 +19,7 @@ import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import java.time.Duration;
 import java.util.List;
+import tools.jackson.databind.json.JsonMapper;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -154,7 +155,7 @@ class AwsvpcTest {
     private String why(String subject) {
         return new Why(office.log)
                 .answer(
-                        Story.JSON
+                        JsonMapper.shared()
                                 .createObjectNode()
                                 .put("cluster", "demo")
                                 .put("subject", subject))
@@ -338,6 +339,22 @@ class AwsvpcTest {
     }
 
     @Test
+void theInterfaceHasTheGroupsAndThePublicAddressThatWereAskedFor() {
+String group = "sg-0000000000000000a";
+change(new ResourceCommands.PutResource(VpcRows.group(group, DefaultVpc.id(office.log.state()), "web", "web")));
+// The range has one address for tasks.
+office.worker("demo", ENFORCED, VpcNetwork.PUBLIC_RANGE_ATTRIBUTE + "=192.0.2.0/30");
+ecs.registerTaskDefinition(r -> r.family("web").networkMode("awsvpc").cpu("256").memory("512").containerDefinitions(Office.container("main").build()));
+RunTaskResponse ran = ecs.runTask(r -> r.cluster("demo").taskDefinition("web").launchType("FARGATE").count(2)
+.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets(A).securityGroups(group).assignPublicIp(AssignPublicIp.ENABLED))));
+assertThat(ran.tasks()).hasSize(1);
+assertThat(ran.failures()).extracting(Failure::reason).containsExactly("RESOURCE:ENI");
+var attached = TaskInterfaces.of(office.log.state(), id(ran.tasks().getFirst().taskArn()));
+assertThat(attached.groups()).containsExactly(group);
+assertThat(attached.publicIp()).isEqualTo("192.0.2.2");
+}
+
+@Test
     void aWorkerWithoutAwsvpcGetsNoTask() {
         office.worker("demo", "ecs.capability.task-eni");
         assertThat(run(1, in(A)).failures())
@@ -372,6 +389,17 @@ class AwsvpcTest {
     }
 
     @Test
+void theZonesOfTheFargatePoolCountForAnyCluster() {
+office.withCluster("pool");
+String inA = office.worker("pool", ENFORCED, "gantry.fargate-pool=containers", "ecs.availability-zone=us-east-1a");
+office.worker("pool", ENFORCED, "gantry.fargate-pool=containers", "ecs.availability-zone=us-east-1c");
+ecs.registerTaskDefinition(r -> r.family("web").networkMode("awsvpc").cpu("256").memory("512").containerDefinitions(Office.container("main").build()));
+RunTaskResponse ran = ecs.runTask(r -> r.cluster("demo").taskDefinition("web").launchType("FARGATE").count(3).networkConfiguration(in(A)));
+assertThat(ran.tasks()).extracting(each -> id(each.containerInstanceArn())).containsExactly(id(inA), id(inA));
+assertThat(ran.failures()).extracting(Failure::reason).contains("LOCATION");
+}
+
+@Test
     void aFullSubnetIsReportedAndItsAddressesAreReused() {
         worker("us-east-1a");
         Task first = run(10, in(A)).tasks().getFirst();

@@ -120,8 +120,7 @@ public final class SubnetSelector {
     private Set<String> zonesWithWorkers() {
         if (zonesWithWorkers == null) {
             var zones = new HashSet<String>();
-            state.eachWorkerOf(
-                    cluster,
+            state.eachWorkerFor(cluster, capacity.launchType(),
                     worker -> {
                         String zone = zone(worker);
                         if (zone != null

@@ -29,7 +29,7 @@ final class InterfaceEdits {
     }
 
     /** Null if the task needs no interface, or if the worker cannot give it one. */
-    @Nullable InterfaceAttachment attach(Launch launch, Start start, Worker worker) {
+    @Nullable InterfaceAttachment attach(String cluster, Launch launch, Start start, Worker worker) {
         AwsVpcConfiguration network = launch.footprint().network();
         if (network == null) {
             return null;
@@ -40,8 +40,7 @@ final class InterfaceEdits {
         }
         SubnetSelector selector =
                 selectors.computeIfAbsent(
-                        new Kind(
-                                worker.cluster(),
+                        new Kind(cluster,
                                 Capacity.of(launch.launchType(), start.provided().provider()),
                                 network),
                         kind ->

@@ -215,7 +215,7 @@ final class TaskEdits {
         if (gpus == null) {
             return false;
         }
-        InterfaceAttachment attachment = interfaces.attach(launch, start, worker);
+        InterfaceAttachment attachment = interfaces.attach(cluster, launch, start, worker);
         if (attachment == null && launch.footprint().network() != null) {
             return false;
         }
