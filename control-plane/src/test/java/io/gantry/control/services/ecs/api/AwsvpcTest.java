@@ -19,7 +19,6 @@ import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import java.time.Duration;
 import java.util.List;
-import tools.jackson.databind.json.JsonMapper;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -40,6 +39,7 @@ import software.amazon.awssdk.services.ecs.model.ServiceEvent;
 import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.Task;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
+import tools.jackson.databind.json.JsonMapper;
 
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 class AwsvpcTest {
@@ -339,22 +339,45 @@ class AwsvpcTest {
     }
 
     @Test
-void theInterfaceHasTheGroupsAndThePublicAddressThatWereAskedFor() {
-String group = "sg-0000000000000000a";
-change(new ResourceCommands.PutResource(VpcRows.group(group, DefaultVpc.id(office.log.state()), "web", "web")));
-// The range has one address for tasks.
-office.worker("demo", ENFORCED, VpcNetwork.PUBLIC_RANGE_ATTRIBUTE + "=192.0.2.0/30");
-ecs.registerTaskDefinition(r -> r.family("web").networkMode("awsvpc").cpu("256").memory("512").containerDefinitions(Office.container("main").build()));
-RunTaskResponse ran = ecs.runTask(r -> r.cluster("demo").taskDefinition("web").launchType("FARGATE").count(2)
-.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets(A).securityGroups(group).assignPublicIp(AssignPublicIp.ENABLED))));
-assertThat(ran.tasks()).hasSize(1);
-assertThat(ran.failures()).extracting(Failure::reason).containsExactly("RESOURCE:ENI");
-var attached = TaskInterfaces.of(office.log.state(), id(ran.tasks().getFirst().taskArn()));
-assertThat(attached.groups()).containsExactly(group);
-assertThat(attached.publicIp()).isEqualTo("192.0.2.2");
-}
+    void theInterfaceHasTheGroupsAndThePublicAddressThatWereAskedFor() {
+        String group = "sg-0000000000000000a";
+        change(
+                new ResourceCommands.PutResource(
+                        VpcRows.group(group, DefaultVpc.id(office.log.state()), "web", "web")));
+        // The range has one address for tasks.
+        office.worker("demo", ENFORCED, VpcNetwork.PUBLIC_RANGE_ATTRIBUTE + "=192.0.2.0/30");
+        ecs.registerTaskDefinition(
+                r ->
+                        r.family("web")
+                                .networkMode("awsvpc")
+                                .cpu("256")
+                                .memory("512")
+                                .containerDefinitions(Office.container("main").build()));
+        RunTaskResponse ran =
+                ecs.runTask(
+                        r ->
+                                r.cluster("demo")
+                                        .taskDefinition("web")
+                                        .launchType("FARGATE")
+                                        .count(2)
+                                        .networkConfiguration(
+                                                n ->
+                                                        n.awsvpcConfiguration(
+                                                                a ->
+                                                                        a.subnets(A)
+                                                                                .securityGroups(
+                                                                                        group)
+                                                                                .assignPublicIp(
+                                                                                        AssignPublicIp
+                                                                                                .ENABLED))));
+        assertThat(ran.tasks()).hasSize(1);
+        assertThat(ran.failures()).extracting(Failure::reason).containsExactly("RESOURCE:ENI");
+        var attached = TaskInterfaces.of(office.log.state(), id(ran.tasks().getFirst().taskArn()));
+        assertThat(attached.groups()).containsExactly(group);
+        assertThat(attached.publicIp()).isEqualTo("192.0.2.2");
+    }
 
-@Test
+    @Test
     void aWorkerWithoutAwsvpcGetsNoTask() {
         office.worker("demo", "ecs.capability.task-eni");
         assertThat(run(1, in(A)).failures())
@@ -389,17 +412,41 @@ assertThat(attached.publicIp()).isEqualTo("192.0.2.2");
     }
 
     @Test
-void theZonesOfTheFargatePoolCountForAnyCluster() {
-office.withCluster("pool");
-String inA = office.worker("pool", ENFORCED, "gantry.fargate-pool=containers", "ecs.availability-zone=us-east-1a");
-office.worker("pool", ENFORCED, "gantry.fargate-pool=containers", "ecs.availability-zone=us-east-1c");
-ecs.registerTaskDefinition(r -> r.family("web").networkMode("awsvpc").cpu("256").memory("512").containerDefinitions(Office.container("main").build()));
-RunTaskResponse ran = ecs.runTask(r -> r.cluster("demo").taskDefinition("web").launchType("FARGATE").count(3).networkConfiguration(in(A)));
-assertThat(ran.tasks()).extracting(each -> id(each.containerInstanceArn())).containsExactly(id(inA), id(inA));
-assertThat(ran.failures()).extracting(Failure::reason).contains("LOCATION");
-}
+    void theZonesOfTheFargatePoolCountForAnyCluster() {
+        office.withCluster("pool");
+        String inA =
+                office.worker(
+                        "pool",
+                        ENFORCED,
+                        "gantry.fargate-pool=containers",
+                        "ecs.availability-zone=us-east-1a");
+        office.worker(
+                "pool",
+                ENFORCED,
+                "gantry.fargate-pool=containers",
+                "ecs.availability-zone=us-east-1c");
+        ecs.registerTaskDefinition(
+                r ->
+                        r.family("web")
+                                .networkMode("awsvpc")
+                                .cpu("256")
+                                .memory("512")
+                                .containerDefinitions(Office.container("main").build()));
+        RunTaskResponse ran =
+                ecs.runTask(
+                        r ->
+                                r.cluster("demo")
+                                        .taskDefinition("web")
+                                        .launchType("FARGATE")
+                                        .count(3)
+                                        .networkConfiguration(in(A)));
+        assertThat(ran.tasks())
+                .extracting(each -> id(each.containerInstanceArn()))
+                .containsExactly(id(inA), id(inA));
+        assertThat(ran.failures()).extracting(Failure::reason).contains("LOCATION");
+    }
 
-@Test
+    @Test
     void aFullSubnetIsReportedAndItsAddressesAreReused() {
         worker("us-east-1a");
         Task first = run(10, in(A)).tasks().getFirst();

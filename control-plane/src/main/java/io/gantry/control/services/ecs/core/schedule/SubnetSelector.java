@@ -120,7 +120,9 @@ public final class SubnetSelector {
     private Set<String> zonesWithWorkers() {
         if (zonesWithWorkers == null) {
             var zones = new HashSet<String>();
-            state.eachWorkerFor(cluster, capacity.launchType(),
+            state.eachWorkerFor(
+                    cluster,
+                    capacity.launchType(),
                     worker -> {
                         String zone = zone(worker);
                         if (zone != null

@@ -29,7 +29,8 @@ final class InterfaceEdits {
     }
 
     /** Null if the task needs no interface, or if the worker cannot give it one. */
-    @Nullable InterfaceAttachment attach(String cluster, Launch launch, Start start, Worker worker) {
+    @Nullable InterfaceAttachment attach(
+            String cluster, Launch launch, Start start, Worker worker) {
         AwsVpcConfiguration network = launch.footprint().network();
         if (network == null) {
             return null;
@@ -40,7 +41,8 @@ final class InterfaceEdits {
         }
         SubnetSelector selector =
                 selectors.computeIfAbsent(
-                        new Kind(cluster,
+                        new Kind(
+                                cluster,
                                 Capacity.of(launch.launchType(), start.provided().provider()),
                                 network),
                         kind ->
