@@ -1,18 +1,39 @@
 package io.gantry.control.services.logs;
 
 import io.gantry.common.wire.Api;
+import io.gantry.common.wire.Violations;
+import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.services.logs.api.EventIngestion;
+import io.gantry.control.services.logs.api.EventQueries;
 import io.gantry.control.services.logs.api.LogGroups;
+import io.gantry.control.services.logs.api.LogStreams;
+import io.gantry.control.services.logs.api.LogTags;
+import io.gantry.control.services.logs.api.MetricFilters;
+import io.gantry.control.services.logs.api.ResourcePolicies;
 import java.util.List;
 
 /** Serves CloudWatch Logs. */
 public record LogsModule(NodeContext node) implements ServiceModule {
     @Override
     public List<Api> apis() {
-        var operations = new Operations(node, Api.json("logs", "Logs_20140328"));
+        Api api =
+                Api.json("logs", "Logs_20140328")
+                        .violations(
+                                found ->
+                                        AwsErrors.of(
+                                                "InvalidParameterException",
+                                                Violations.sentence(found)));
+        var operations = new Operations(node, api);
         LogGroups.serve(operations);
-        return List.of(operations.api());
+        LogTags.serve(operations);
+        LogStreams.serve(operations);
+        new EventIngestion(node).serve(operations);
+        EventQueries.serve(operations);
+        MetricFilters.serve(operations);
+        ResourcePolicies.serve(operations);
+        return List.of(api);
     }
 }

@@ -1,0 +1,114 @@
+package io.gantry.control.services.logs.api;
+
+import static io.gantry.control.services.logs.core.LogsState.METRIC_FILTERS;
+
+import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.RequestContext;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.services.logs.core.LogsState;
+import java.util.List;
+import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteMetricFilterRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteMetricFilterResponse;
+import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeMetricFiltersRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeMetricFiltersResponse;
+import software.amazon.awssdk.services.cloudwatchlogs.model.MetricFilter;
+import software.amazon.awssdk.services.cloudwatchlogs.model.MetricTransformation;
+import software.amazon.awssdk.services.cloudwatchlogs.model.PutMetricFilterRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.PutMetricFilterResponse;
+
+/** Stores metric filters. They publish nothing, because there is no CloudWatch Metrics service. */
+public final class MetricFilters {
+    private MetricFilters() {}
+
+    public static void serve(Operations operations) {
+        operations
+                .writes(PutMetricFilterRequest.class, MetricFilters::put)
+                .writes(DeleteMetricFilterRequest.class, MetricFilters::delete)
+                .reads(DescribeMetricFiltersRequest.class, MetricFilters::describe);
+    }
+
+    private static PutMetricFilterResponse put(
+            RequestContext context, PutMetricFilterRequest request) {
+        var _ = LogRequests.pattern(request.filterPattern());
+        String id = request.logGroupName() + ':' + request.filterName();
+        var filter =
+                MetricFilter.builder()
+                        .logGroupName(request.logGroupName())
+                        .filterName(request.filterName())
+                        .filterPattern(request.filterPattern())
+                        .metricTransformations(request.metricTransformations())
+                        .applyOnTransformedLogs(
+                                Boolean.TRUE.equals(request.applyOnTransformedLogs()))
+                        .fieldSelectionCriteria(request.fieldSelectionCriteria())
+                        .emitSystemFieldDimensions(request.emitSystemFieldDimensions())
+                        .build();
+        var filters = context.resources(METRIC_FILTERS);
+        filters.put(
+                () -> {
+                    var old = filters.find(id);
+                    return old != null
+                            ? old.withModel(filter)
+                            : Resource.of(id, filter)
+                                    .withReferences(
+                                            List.of(
+                                                    LogsState.GROUPS.reference(
+                                                            request.logGroupName())));
+                });
+        return PutMetricFilterResponse.builder().build();
+    }
+
+    private static DeleteMetricFilterResponse delete(
+            RequestContext context, DeleteMetricFilterRequest request) {
+        context.resources(METRIC_FILTERS)
+                .delete(request.logGroupName() + ':' + request.filterName());
+        return DeleteMetricFilterResponse.builder().build();
+    }
+
+    private static DescribeMetricFiltersResponse describe(
+            RequestContext context, DescribeMetricFiltersRequest request) {
+        String prefix =
+                request.logGroupName() == null
+                        ? ""
+                        : LogRequests.group(context, request.logGroupName(), null)
+                                + ':'
+                                + LogRequests.orEmpty(request.filterNamePrefix());
+        var pages =
+                LogRequests.pages(
+                        request.limit(),
+                        request.nextToken(),
+                        prefix,
+                        request.metricName(),
+                        request.metricNamespace());
+        String last = pages.last(id -> id);
+        var page =
+                pages.cut(
+                        context.resources(METRIC_FILTERS)
+                                .list(prefix)
+                                .filter(row -> last == null || row.id().compareTo(last) > 0)
+                                .filter(
+                                        row ->
+                                                row.model().metricTransformations().stream()
+                                                        .anyMatch(
+                                                                metric ->
+                                                                        matches(request, metric))),
+                        Resource::id);
+        return DescribeMetricFiltersResponse.builder()
+                .metricFilters(
+                        page.rows().stream()
+                                .map(
+                                        row ->
+                                                row.model().toBuilder()
+                                                        .creationTime(row.createdAtMillis())
+                                                        .build())
+                                .toList())
+                .nextToken(page.nextToken())
+                .build();
+    }
+
+    private static boolean matches(
+            DescribeMetricFiltersRequest request, MetricTransformation metric) {
+        return (request.metricName() == null || request.metricName().equals(metric.metricName()))
+                && (request.metricNamespace() == null
+                        || request.metricNamespace().equals(metric.metricNamespace()));
+    }
+}
