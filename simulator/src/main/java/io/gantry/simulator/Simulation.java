@@ -1,6 +1,7 @@
 package io.gantry.simulator;
 
 import io.gantry.common.model.Resources;
+import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.raft.ReplicatedState.Applied;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -68,7 +69,11 @@ public final class Simulation {
                     new WorkerMachine.Kind(
                             CLUSTER,
                             new Resources(1_024 * size, 2_048 * size),
-                            Map.of("ecs.availability-zone", "zone-" + i % ZONES)));
+                            Map.of(
+                                    "ecs.availability-zone",
+                                    "zone-" + i % ZONES,
+                                    VpcNetwork.MODE_ATTRIBUTE,
+                                    "enforced")));
         }
         this.users =
                 new Users(

@@ -36,6 +36,7 @@ public final class Checks {
         invariants.add(new ExitCodesAreKept());
         invariants.add(new EndedTasksStay());
         invariants.add(new CallsStartOnce());
+        invariants.add(new AddressesAreUnique());
     }
 
     /** A node has applied an entry. */

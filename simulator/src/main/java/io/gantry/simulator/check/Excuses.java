@@ -1,6 +1,7 @@
 package io.gantry.simulator.check;
 
 import io.gantry.common.model.Resources;
+import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Footprint;
@@ -14,6 +15,8 @@ import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 
 /** Why a service may lack tasks for ever, as it would anywhere. */
 final class Excuses {
+    /** Simulated subnets have the prefix length 28. */
+    private static final int ADDRESSES_PER_SUBNET = 11;
 
     boolean has(ClusterState state, Service service) {
         if (service.deployments().isEmpty() || !service.spec().placementConstraints().isEmpty()) {
@@ -24,7 +27,7 @@ final class Excuses {
             if (deployment.stalled() || definition == null || isBad(definition)) {
                 return true;
             }
-            if (!hasRoom(state, service, definition.footprint())) {
+            if (!hasRoom(state, service, definition.footprint()) || hasFullSubnet(state, service)) {
                 return true;
             }
         }
@@ -41,6 +44,24 @@ final class Excuses {
                                 image.missing()
                                         || image.lifeMillis() > 0
                                         || image.sickensMillis() > 0);
+    }
+
+    /** The workers that have room may serve only a subnet without a free address. */
+    private static boolean hasFullSubnet(ClusterState state, Service service) {
+        var network = service.spec().networkConfiguration();
+        return network != null
+                && network.awsvpcConfiguration().subnets().stream()
+                        .anyMatch(
+                                subnet ->
+                                        Ec2State.INTERFACES
+                                                        .list(state.state(), "")
+                                                        .filter(
+                                                                row ->
+                                                                        row.model()
+                                                                                .subnetId()
+                                                                                .equals(subnet))
+                                                        .count()
+                                                == ADDRESSES_PER_SUBNET);
     }
 
     private static boolean hasRoom(ClusterState state, Service service, Footprint footprint) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.HealthCheck;
+import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import software.amazon.awssdk.services.ecs.model.PortMapping;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 
@@ -45,12 +46,15 @@ final class Definitions {
             container.healthCheck(
                     HealthCheck.builder().command("CMD-SHELL", "true").interval(5).build());
         }
+        boolean awsvpc = Subnets.usesAwsvpc(family);
         int port = random.nextInt(8) == 0 ? 8_000 + random.nextInt(4) : 0;
         if (port > 0 || random.nextBoolean()) {
-            container.portMappings(PortMapping.builder().containerPort(80).hostPort(port).build());
+            container.portMappings(
+                    PortMapping.builder().containerPort(80).hostPort(awsvpc ? 80 : port).build());
         }
         return RegisterTaskDefinitionRequest.builder()
                 .family(family)
+                .networkMode(awsvpc ? NetworkMode.AWSVPC : null)
                 .containerDefinitions(container.build())
                 .build();
     }

@@ -92,6 +92,7 @@ final class ServiceWork {
                 CreateServiceRequest.builder()
                         .cluster(all.cluster())
                         .serviceName(name)
+                        .networkConfiguration(Subnets.of(name))
                         .taskDefinition(name)
                         .desiredCount(desired)
                         .deploymentConfiguration(Wishes.ofDeployments(random))

@@ -59,6 +59,7 @@ final class TaskWork {
                         .cluster(all.cluster())
                         .taskDefinition(user.name() + "-job")
                         .count(count)
+                        .networkConfiguration(Subnets.of(user.name() + "-job"))
                         .startedBy(CallsStartOnce.startedBy(user.name() + '-' + ++runs, most))
                         .tags(tags)
                         .build();

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 /** The users of an installation, all busy at the same time. */
 public final class Users {
     private final List<User> users = new ArrayList<>();
+    private final World world;
 
     /**
      * Users who have not begun.
@@ -30,6 +31,7 @@ public final class Users {
             PromisesAreKept promises,
             AnswersAgree answers,
             Consumer<String> diary) {
+        this.world = world;
         var all = new Clients(world, cluster, promises, answers, diary);
         for (int i = 1; i <= count; i++) {
             users.add(new User(i, all, thinking, random.split()));
@@ -37,6 +39,7 @@ public final class Users {
     }
 
     public void begin() {
+        Subnets.create(world);
         users.forEach(User::begin);
     }
 
