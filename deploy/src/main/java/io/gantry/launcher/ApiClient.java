@@ -31,7 +31,8 @@ import tools.jackson.databind.ObjectMapper;
 
 /** Calls the public API like any other client; turns to the next node when one does not answer. */
 final class ApiClient {
-    private static final String TARGET = "AmazonEC2ContainerServiceV20141113.";
+    private static final Protocol ECS = new Protocol("ecs", "AmazonEC2ContainerServiceV20141113.");
+    private static final Protocol LOGS = new Protocol("logs", "Logs_20140328.");
     private static final Duration LIMIT = Duration.ofSeconds(15);
     private static final Duration DOWNLOAD = Duration.ofMinutes(5);
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -48,6 +49,8 @@ final class ApiClient {
         this.credentials = credentials;
         this.region = region;
     }
+
+    private record Protocol(String signingName, String targetPrefix) {}
 
     /** The API understood the request and refused it. */
     static final class RefusedException extends RuntimeException {
@@ -66,13 +69,19 @@ final class ApiClient {
     <T extends SdkPojo> T call(EcsRequest request, Class<T> replyType) {
         String operation = request.getClass().getSimpleName().replaceFirst("Request$", "");
         byte[] body = Json.TEXT.write(request, Structure.of(request.getClass()));
-        byte[] reply = askAny("/", operation, body);
+        byte[] reply = askAny(ECS, "/", operation, body);
         return replyType.cast(Json.TEXT.read(reply, Structure.of(replyType)));
+    }
+
+    /** Calls an operation of CloudWatch Logs. */
+    JsonNode callLogs(String operation, Map<String, ?> request) {
+        return MAPPER.readTree(askAny(LOGS, "/", operation, MAPPER.writeValueAsBytes(request)));
     }
 
     /** Asks what only operators ask, such as {@code transfer-leadership}, of any node. */
     JsonNode operate(String name, JsonNode request) {
-        return MAPPER.readTree(askAny("/gantry/" + name, name, MAPPER.writeValueAsBytes(request)));
+        return MAPPER.readTree(
+                askAny(ECS, "/gantry/" + name, name, MAPPER.writeValueAsBytes(request)));
     }
 
     /**
@@ -143,13 +152,13 @@ final class ApiClient {
         return null;
     }
 
-    private byte[] askAny(String path, String operation, byte[] body) {
+    private byte[] askAny(Protocol protocol, String path, String operation, byte[] body) {
         byte[] reply =
                 Patience.await(
                         LIMIT,
                         () -> {
                             for (URI node : nodes) {
-                                byte[] answer = ask(node.resolve(path), operation, body);
+                                byte[] answer = ask(protocol, node.resolve(path), operation, body);
                                 if (answer != null) {
                                     return answer;
                                 }
@@ -164,8 +173,8 @@ final class ApiClient {
         return reply;
     }
 
-    private byte @Nullable [] ask(URI uri, String operation, byte[] body) {
-        HttpRequest request = signed(uri, operation, body, credentials, region, LIMIT);
+    private byte @Nullable [] ask(Protocol protocol, URI uri, String operation, byte[] body) {
+        HttpRequest request = signed(protocol, uri, operation, body, credentials, region, LIMIT);
         HttpResponse<byte[]> response = send(request, BodyHandlers.ofByteArray());
         if (response == null) {
             return null;
@@ -193,10 +202,21 @@ final class ApiClient {
             Credentials credentials,
             String region,
             Duration limit) {
+        return signed(ECS, uri, operation, body, credentials, region, limit);
+    }
+
+    private static HttpRequest signed(
+            Protocol protocol,
+            URI uri,
+            String operation,
+            byte[] body,
+            Credentials credentials,
+            String region,
+            Duration limit) {
         Map<String, String> headers = new HashMap<>();
         headers.put("Content-Type", "application/x-amz-json-1.1");
         headers.put("User-Agent", Origin.OPERATOR.userAgent());
-        headers.put("X-Amz-Target", TARGET + operation);
+        headers.put("X-Amz-Target", protocol.targetPrefix() + operation);
         headers.putAll(
                 SigV4Signer.sign(
                         "POST",
@@ -207,7 +227,7 @@ final class ApiClient {
                         credentials.secret(),
                         null,
                         region,
-                        "ecs",
+                        protocol.signingName(),
                         Instant.now()));
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri).timeout(limit).POST(BodyPublishers.ofByteArray(body));

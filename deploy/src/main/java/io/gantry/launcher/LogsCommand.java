@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "logs",
         description = {
-            "Print what the containers of a task have logged.",
+            "Print what the containers of a task, or of all tasks of a service, have logged.",
             "Named nodes or workers (n1, w2) instead of a task, or nothing at all: the latest log"
                     + " lines of these processes, or of all."
         })
@@ -31,9 +31,10 @@ final class LogsCommand implements Callable<Integer> {
 
     @Parameters(
             arity = "0..*",
-            paramLabel = "TASK [CONTAINER] | NODE",
+            paramLabel = "TASK [CONTAINER] | SERVICE [CONTAINER] | NODE",
             description =
-                    "a task by its ARN, id or the beginning of its id, and one of its containers;"
+                    "a task by its ARN, id or the beginning of its id, or a service by its name or ARN,"
+                            + " and one of its containers;"
                             + " or processes such as n1 or w2")
     private List<String> names = List.of();
 
@@ -76,7 +77,7 @@ final class LogsCommand implements Callable<Integer> {
 
     private int ofTask() {
         if (names.isEmpty() || names.size() > 2) {
-            throw new Failure("Name one task, and one of its containers or none.");
+            throw new Failure("Name one task or service, and one of its containers or none.");
         }
         Long sinceSeconds =
                 since == null ? null : Times.since(since, Instant.now()).getEpochSecond();

@@ -9,17 +9,36 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Container;
+import software.amazon.awssdk.services.ecs.model.DesiredStatus;
+import software.amazon.awssdk.services.ecs.model.ListTasksRequest;
+import software.amazon.awssdk.services.ecs.model.Service;
+import software.amazon.awssdk.services.ecs.model.Task;
 
-/** What the containers of a task have logged. */
+/** Prints what the containers of a task, or of a service's tasks, have logged. */
 final class TaskLogs {
+    private static final Pattern SERVICE = Pattern.compile("[\\w-]+|arn:.*:service/.*");
+    private static final Pattern TASK_ID = Pattern.compile("[0-9a-f]{32}");
+    private static final int SHORT_ID_LENGTH = 8;
+    private static final long TASK_POLL_MILLIS = 2_000;
+
     private final Remote remote;
     private final String cluster;
     private final Wish wish;
     private final OutputStream out = new FileOutputStream(FileDescriptor.out);
     private final OutputStream err = new FileOutputStream(FileDescriptor.err);
+    private final List<CompletableFuture<Void>> followers = new ArrayList<>();
+    private volatile boolean failed;
+    private volatile boolean outputClosed;
 
     /**
      * How much of them.
@@ -39,38 +58,135 @@ final class TaskLogs {
         this.wish = wish;
     }
 
-    /** Prints; of several containers each line with the container's name before it. */
-    int print(String task, @Nullable String container) {
-        if (container != null) {
-            return end(open(task, container, ""));
+    /** Prints the logs of the service with this name or, if there is none, of the task. */
+    int print(String name, @Nullable String container) {
+        Service service =
+                SERVICE.matcher(name).matches() && !TASK_ID.matcher(name).matches()
+                        ? remote.reader().service(cluster, name)
+                        : null;
+        if (service != null) {
+            printService(service.serviceName(), container);
+        } else {
+            printTask(new Finder(remote.reader(), cluster).task(name), container);
         }
-        var found = new Finder(remote.reader(), cluster).task(task);
-        List<String> names = found.containers().stream().map(Container::name).toList();
-        int width = names.stream().mapToInt(String::length).max().orElse(0);
-        boolean several = names.size() > 1;
-        int code = 0;
-        var open = new ArrayList<OpenStream>();
-        for (String name : names) {
-            String prefix = several ? name + " ".repeat(width - name.length()) + " | " : "";
-            try {
-                OpenStream stream = open(found.taskArn(), name, prefix);
-                if (wish.follow()) {
-                    open.add(stream);
-                } else {
-                    code = Math.max(code, end(stream));
-                }
-            } catch (Failure refused) {
-                System.err.println(prefix + refused.getMessage());
-                code = 1;
-            }
-        }
-        for (OpenStream stream : open) {
-            code = Math.max(code, end(stream));
-        }
-        return code;
+        followers.forEach(CompletableFuture::join);
+        return failed ? 1 : 0;
     }
 
-    private OpenStream open(String task, String container, String prefix) {
+    /** Of several containers, each line starts with the container's name. */
+    private void printTask(Task task, @Nullable String only) {
+        List<Container> containers = containers(task, only);
+        if (containers.isEmpty()) {
+            throw noContainer(only, List.of(task));
+        }
+        int width = containers.stream().mapToInt(each -> each.name().length()).max().orElse(0);
+        for (Container container : containers) {
+            String name = container.name();
+            start(
+                    task,
+                    container,
+                    containers.size() > 1 ? name + " ".repeat(width - name.length()) + " | " : "");
+        }
+    }
+
+    /** Includes stopped tasks and, when following, tasks that start later. */
+    private void printService(String service, @Nullable String only) {
+        Set<String> printed = new HashSet<>();
+        List<Task> tasks = tasks(service);
+        if (!tasks.isEmpty() && tasks.stream().allMatch(task -> containers(task, only).isEmpty())) {
+            throw noContainer(only, tasks);
+        }
+        while (true) {
+            for (Task task : tasks) {
+                String id = StatusReport.shortName(task.taskArn()).substring(0, SHORT_ID_LENGTH);
+                for (Container container : containers(task, only)) {
+                    if (container.runtimeId() != null
+                            && printed.add(task.taskArn() + '/' + container.name())) {
+                        start(task, container, id + ' ' + container.name() + " | ");
+                    }
+                }
+            }
+            if (!wish.follow() || outputClosed) {
+                return;
+            }
+            Patience.rest(TASK_POLL_MILLIS);
+            tasks = tasks(service);
+        }
+    }
+
+    private List<Task> tasks(String service) {
+        return Stream.of(DesiredStatus.RUNNING, DesiredStatus.STOPPED)
+                .map(
+                        status ->
+                                ListTasksRequest.builder()
+                                        .cluster(cluster)
+                                        .serviceName(service)
+                                        .desiredStatus(status)
+                                        .build())
+                .flatMap(request -> remote.reader().listedTasks(cluster, request).stream())
+                .sorted(Comparator.comparing(Task::createdAt))
+                .toList();
+    }
+
+    private static List<Container> containers(Task task, @Nullable String only) {
+        return task.containers().stream()
+                .filter(each -> only == null || only.equals(each.name()))
+                .toList();
+    }
+
+    private static Failure noContainer(@Nullable String name, List<Task> tasks) {
+        List<String> names =
+                tasks.stream()
+                        .flatMap(task -> task.containers().stream())
+                        .map(Container::name)
+                        .distinct()
+                        .toList();
+        return new Failure(
+                "There is no container '%s'; there are: %s."
+                        .formatted(name, String.join(", ", names)));
+    }
+
+    private void start(Task task, Container container, String prefix) {
+        Runnable copy =
+                () -> {
+                    try {
+                        copy(task, container, prefix);
+                    } catch (Failure | ApiClient.RefusedException failure) {
+                        System.err.println(prefix + failure.getMessage());
+                        failed = true;
+                    }
+                };
+        if (wish.follow()) {
+            followers.add(CompletableFuture.runAsync(copy, Thread::startVirtualThread));
+        } else {
+            copy.run();
+        }
+    }
+
+    /** Reads from the worker or, if that delivers nothing and fails, from CloudWatch Logs. */
+    private void copy(Task task, Container container, String prefix) {
+        var received = new AtomicBoolean();
+        OpenStream.Sink direct =
+                (channel, bytes) -> {
+                    received.set(true);
+                    put(channel, bytes);
+                };
+        OpenStream.Sink sink = prefix.isEmpty() ? direct : new Lines(prefix, direct);
+        try {
+            if (open(task.taskArn(), container.name(), sink).awaitEnd()
+                    instanceof StreamControl.Failure failure) {
+                throw new Failure(failure.message());
+            }
+        } catch (Failure failure) {
+            StoredLog stored = received.get() ? null : StoredLog.of(remote, task, container);
+            if (stored == null) {
+                throw failure;
+            }
+            stored.copy(wish, sink);
+        }
+    }
+
+    private OpenStream open(String task, String container, OpenStream.Sink sink) {
         var parameters = new ArrayList<Parameter>();
         parameters.add(new Parameter("cluster", cluster));
         parameters.add(new Parameter("task", task));
@@ -84,7 +200,6 @@ final class TaskLogs {
             parameters.add(new Parameter("since", wish.sinceSeconds().toString()));
         }
         try {
-            OpenStream.Sink sink = prefix.isEmpty() ? this::put : new Lines(prefix, this::put);
             return remote.streams().open("logs", parameters, sink);
         } catch (StreamRefusedException refused) {
             throw new Failure(String.valueOf(refused.getMessage()), refused);
@@ -93,14 +208,11 @@ final class TaskLogs {
 
     /** Of several containers whole lines arrive, which do not get mixed up. */
     private synchronized void put(Channel channel, byte[] bytes) throws IOException {
-        (channel == Channel.STDERR ? err : out).write(bytes);
-    }
-
-    private static int end(OpenStream stream) {
-        if (stream.awaitEnd() instanceof StreamControl.Failure failure) {
-            System.err.println(failure.message());
-            return 1;
+        try {
+            (channel == Channel.STDERR ? err : out).write(bytes);
+        } catch (IOException closed) {
+            outputClosed = true;
+            throw closed;
         }
-        return 0;
     }
 }

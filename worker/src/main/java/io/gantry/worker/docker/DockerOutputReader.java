@@ -1,14 +1,12 @@
 package io.gantry.worker.docker;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.async.ResultCallback;
-import com.github.dockerjava.api.command.LogContainerCmd;
 import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.api.model.Frame;
-import com.github.dockerjava.api.model.StreamType;
 import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -17,9 +15,15 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Follows a container's output through the engine's logs endpoint. */
+/**
+ * Follows a container's output through the engine's logs endpoint. It parses the frames itself,
+ * because the client library splits them and so hides where a record's timestamp is.
+ */
 final class DockerOutputReader implements OutputReader {
     private static final int MAX_QUEUED_CHUNKS = 256;
+    private static final int STDOUT_FRAME = 1;
+    private static final int STDERR_FRAME = 2;
+    private static final int FRAME_PADDING_BYTES = 3;
 
     /** The engine splits longer lines; this includes the timestamp before each part. */
     private static final int MAX_RECORD_BYTES = 31 + (16 << 10);
@@ -32,35 +36,91 @@ final class DockerOutputReader implements OutputReader {
     private final DockerClient client;
     private final String runtimeId;
     private final DockerLogRecords records;
+
+    /** While it is full, the backlog stays in the engine's files. */
     private final BlockingQueue<Chunk> queue = new ArrayBlockingQueue<>(MAX_QUEUED_CHUNKS);
-    private final Frames frames = new Frames();
-    private volatile @Nullable Throwable failure;
-    private volatile boolean closed;
+
+    private final Thread follower;
+    private volatile @Nullable Exception failure;
     private boolean ended;
 
-    private DockerOutputReader(DockerClient client, String runtimeId, Map<Output, Position> from) {
+    DockerOutputReader(DockerClient client, String runtimeId, Map<Output, Position> from) {
         this.client = client;
         this.runtimeId = runtimeId;
         records = new DockerLogRecords(from);
+        long earliestNanos = from.values().stream().mapToLong(Position::mark).min().orElse(0);
+        long since =
+                Math.max(0, TimeUnit.NANOSECONDS.toSeconds(earliestNanos) - SINCE_MARGIN_SECONDS);
+        follower = Thread.startVirtualThread(() -> run(since));
     }
 
-    static OutputReader open(DockerClient client, String runtimeId, Map<Output, Position> from) {
-        var reader = new DockerOutputReader(client, runtimeId, from);
-        LogContainerCmd command =
-                client.logContainerCmd(runtimeId)
-                        .withStdOut(true)
-                        .withStdErr(true)
-                        .withFollowStream(true)
-                        .withTimestamps(true);
-        long since =
-                TimeUnit.NANOSECONDS.toSeconds(
-                                from.values().stream().mapToLong(Position::mark).min().orElse(0))
-                        - SINCE_MARGIN_SECONDS;
-        if (since > 0) {
-            command.withSince((int) Math.min(Integer.MAX_VALUE, since));
+    private void run(long sinceSeconds) {
+        try {
+            try {
+                follow(sinceSeconds);
+            } catch (NotFoundException removed) {
+                failure = null;
+            } catch (IOException | RuntimeException broken) {
+                failure = broken;
+            }
+            queue.put(END);
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
         }
-        command.exec(reader.frames);
-        return reader;
+    }
+
+    private void follow(long sinceSeconds) throws IOException, InterruptedException {
+        boolean terminal =
+                Boolean.TRUE.equals(
+                        client.inspectContainerCmd(runtimeId).exec().getConfig().getTty());
+        String path =
+                "/containers/%s/logs?stdout=1&stderr=1&follow=1&timestamps=1&since=%d"
+                        .formatted(runtimeId, sinceSeconds);
+        try (EngineSocket socket = EngineSocket.get(DockerConnection.settings(), path)) {
+            if (terminal) {
+                readLines(socket.output());
+            } else {
+                readFrames(new DataInputStream(socket.output()));
+            }
+        }
+        if (Boolean.TRUE.equals(
+                client.inspectContainerCmd(runtimeId).exec().getState().getRunning())) {
+            throw new IOException("the engine closed the log of a running container");
+        }
+    }
+
+    private void readFrames(DataInputStream in) throws IOException, InterruptedException {
+        for (int type = in.read(); type >= 0; type = in.read()) {
+            in.skipNBytes(FRAME_PADDING_BYTES);
+            int length = in.readInt();
+            String record = new String(in.readNBytes(length), StandardCharsets.ISO_8859_1);
+            if (record.length() < length || (type != STDOUT_FRAME && type != STDERR_FRAME)) {
+                throw new IOException("the engine sent an incomplete log frame or an error");
+            }
+            enqueue(type == STDOUT_FRAME ? Output.STDOUT : Output.STDERR, record);
+        }
+    }
+
+    /** The records of a terminal have no frames. */
+    private void readLines(InputStream in) throws IOException, InterruptedException {
+        var record = new StringBuilder();
+        for (int next = in.read(); next >= 0; next = in.read()) {
+            record.append((char) next);
+            if (next == '\n' || record.length() == MAX_RECORD_BYTES) {
+                enqueue(Output.STDOUT, record.toString());
+                record.setLength(0);
+            }
+        }
+        if (!record.isEmpty()) {
+            enqueue(Output.STDOUT, record.toString());
+        }
+    }
+
+    private void enqueue(Output output, String record) throws InterruptedException {
+        Chunk chunk = records.next(output, record);
+        if (chunk != null) {
+            queue.put(chunk);
+        }
     }
 
     @Override
@@ -69,21 +129,12 @@ final class DockerOutputReader implements OutputReader {
         if (!END.equals(chunk)) {
             return chunk;
         }
-        Throwable cause = failure;
-        if (cause == null ? isRunning() : !(cause instanceof NotFoundException)) {
-            throw new IOException("the engine closed the log of a container early", cause);
+        Exception cause = failure;
+        if (cause != null) {
+            throw new IOException(cause.getMessage(), cause);
         }
         ended = true;
         return null;
-    }
-
-    private boolean isRunning() {
-        try {
-            return Boolean.TRUE.equals(
-                    client.inspectContainerCmd(runtimeId).exec().getState().getRunning());
-        } catch (NotFoundException removed) {
-            return false;
-        }
     }
 
     @Override
@@ -92,67 +143,8 @@ final class DockerOutputReader implements OutputReader {
     }
 
     @Override
-    public void close() throws IOException {
-        closed = true;
-        queue.clear();
-        frames.close();
-    }
-
-    /** Blocks the library's thread while the queue is full, so the backlog stays in the engine. */
-    private void enqueue(@Nullable Chunk chunk) {
-        try {
-            boolean done = chunk == null;
-            while (!done && !closed) {
-                done = queue.offer(chunk, 1, TimeUnit.SECONDS);
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Receives one record in each frame, or from a terminal an unframed stream of records. */
-    private final class Frames extends ResultCallback.Adapter<Frame> {
-        private final StringBuilder unframed = new StringBuilder();
-
-        @Override
-        public void onNext(Frame frame) {
-            String bytes = new String(frame.getPayload(), StandardCharsets.ISO_8859_1);
-            if (frame.getStreamType() != StreamType.RAW) {
-                enqueue(
-                        records.next(
-                                frame.getStreamType() == StreamType.STDERR
-                                        ? Output.STDERR
-                                        : Output.STDOUT,
-                                bytes));
-                return;
-            }
-            for (int i = 0; i < bytes.length(); i++) {
-                unframed.append(bytes.charAt(i));
-                if (bytes.charAt(i) == '\n' || unframed.length() == MAX_RECORD_BYTES) {
-                    endRecord();
-                }
-            }
-        }
-
-        private void endRecord() {
-            if (!unframed.isEmpty()) {
-                enqueue(records.next(Output.STDOUT, unframed.toString()));
-                unframed.setLength(0);
-            }
-        }
-
-        @Override
-        public void onError(Throwable problem) {
-            failure = problem;
-            enqueue(END);
-        }
-
-        @Override
-        public void onComplete() {
-            if (failure == null) {
-                endRecord();
-                enqueue(END);
-            }
-        }
+    public void close() {
+        // Interrupting a virtual thread closes the socket that it reads.
+        follower.interrupt();
     }
 }

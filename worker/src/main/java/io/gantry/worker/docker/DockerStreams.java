@@ -77,7 +77,7 @@ final class DockerStreams implements ContainerStreams {
 
     @Override
     public OutputReader output(String runtimeId, Map<Output, OutputReader.Position> from) {
-        return DockerOutputReader.open(client, runtimeId, from);
+        return new DockerOutputReader(client, runtimeId, from);
     }
 
     private static void closeQuietly(Copy copy) {

@@ -87,6 +87,22 @@ final class EngineSocket implements Closeable {
         }
     }
 
+    /** Opens a streamed response; with HTTP/1.0 its body is not chunked. */
+    static EngineSocket get(DefaultDockerClientConfig engine, String path) throws IOException {
+        EngineSocket socket = connect(engine);
+        try {
+            byte[] head =
+                    ("GET " + path + " HTTP/1.0\r\nHost: localhost\r\n\r\n")
+                            .getBytes(StandardCharsets.US_ASCII);
+            socket.write(head, head.length);
+            socket.takeOver();
+            return socket;
+        } catch (IOException | RuntimeException failure) {
+            socket.close();
+            throw failure;
+        }
+    }
+
     private static EngineSocket connect(DefaultDockerClientConfig engine) throws IOException {
         URI host = engine.getDockerHost();
         return switch (host.getScheme()) {

@@ -1,0 +1,66 @@
+package io.gantry.worker.logs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.model.AwsLogsOptions;
+import io.gantry.worker.runtime.OtherEnd.Output;
+import io.gantry.worker.runtime.OutputReader;
+import io.gantry.worker.session.AccessKey;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class LogShipperTest {
+    private static final List<String> LINES =
+            IntStream.range(0, 1_000)
+                    .mapToObj(i -> "%04d".formatted(i) + "x".repeat(9_970))
+                    .toList();
+
+    private final FakeLogs server = new FakeLogs();
+    @TempDir private Path directory;
+
+    /** Returns the lines; the quota is full until the last one was read. */
+    private final class Lines implements OutputReader {
+        private int next;
+
+        @Override
+        public Chunk poll(Duration timeout) {
+            if (ended()) {
+                server.quotaFull = false;
+                return null;
+            }
+            next++;
+            return new Chunk(Output.STDOUT, 1, LINES.get(next - 1) + '\n', new Position(next, 0));
+        }
+
+        @Override
+        public boolean ended() {
+            return next == LINES.size();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void nonBlockingModeCountsWhatExceedsTheBuffer() throws Exception {
+        server.quotaFull = true;
+        var options = new AwsLogsOptions("g", "eu-west-1", null, true, null, 3_000_000L);
+        var stream =
+                new LogStream(
+                        new LogsClient(server, FakeLogs.ENDPOINTS),
+                        () -> List.of(new AccessKey("id", "secret", null)),
+                        options,
+                        "s");
+
+        long dropped =
+                new LogShipper(stream, _ -> new Lines(), directory.resolve("checkpoint")).run();
+
+        // Each event counts 10,000 bytes.
+        assertThat(server.messages("s").equals(LINES.subList(0, 300))).isTrue();
+        assertThat(dropped).isEqualTo(700);
+    }
+}
