@@ -8,6 +8,7 @@ import io.gantry.common.time.Waiting;
 import io.gantry.control.NodeLogic;
 import io.gantry.control.NodeLogic.Choices;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.live.HazelcastLiveStore;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.raft.RaftNode;
@@ -81,7 +82,8 @@ final class PlacementMember {
                             random,
                             new NodeContext.Loops(leader, patrol, sessions),
                             Waiting.BLOCKING,
-                            NodeContext.Storage.inMemory());
+                            NodeContext.Storage.inMemory(),
+                            Keyring.inMemory());
             var ecs = new EcsModule.Settings(new Nowhere(), webhooks, new HookTargets(Map.of()));
             var logic =
                     NodeLogic.start(

@@ -132,6 +132,7 @@ public final class ControlPlane implements AutoCloseable {
         CommandLog commands = metrics.metered(raft, clock);
         var credentials = new RootCredentials(config.rootCredentials());
         NodeStorage storage = NodeStorage.open(config, raft, closing);
+        var keys = closing.on(new KeyReplication(raft, config.node(), config.dataDirectory()));
         NodeLogic logic =
                 NodeLogic.start(
                         new NodeContext(
@@ -144,7 +145,8 @@ public final class ControlPlane implements AutoCloseable {
                                 random,
                                 new NodeContext.Loops(leaderLoop, patrolLoop, sessionLoop),
                                 Waiting.BLOCKING,
-                                storage.storage()),
+                                storage.storage(),
+                                keys.keyring()),
                         raft.clock(),
                         raft::commonLevel,
                         new Choices(
@@ -212,6 +214,7 @@ public final class ControlPlane implements AutoCloseable {
         Map<String, OperatorCall> operatorCalls =
                 operatorCalls(raft, closing.on(new StatusClient()), commands, ids, random);
         operatorCalls.putAll(new FaultCalls(raft, commands, apis, random).byName());
+        operatorCalls.put(KeyPeers.CALL, keys);
         Map<String, HttpServer.Upgrade> upgrades = new HashMap<>(streams.upgrades());
         upgrades.putAll(channels.upgrades());
         upgrades.put(

@@ -3,6 +3,7 @@ package io.gantry.control;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.core.FaultState;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Schema;
@@ -12,6 +13,10 @@ import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.core.transition.EcsState;
 import io.gantry.control.services.logs.LogsModule;
 import io.gantry.control.services.logs.core.LogsState;
+import io.gantry.control.services.secretsmanager.SecretsManagerModule;
+import io.gantry.control.services.secretsmanager.core.SecretsState;
+import io.gantry.control.services.ssm.SsmModule;
+import io.gantry.control.services.ssm.core.SsmState;
 import io.gantry.control.services.sts.StsModule;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +30,9 @@ public final class Modules implements Schema.Source {
         EcsState.declare(schema);
         Ec2State.declare(schema);
         LogsState.declare(schema);
+        EncryptedValues.declare(schema);
+        SsmState.declare(schema);
+        SecretsState.declare(schema);
     }
 
     /** Creates the services of a node. */
@@ -33,6 +41,8 @@ public final class Modules implements Schema.Source {
                 ecs,
                 new CodeDeployModule(ecs.context()),
                 new StsModule(node),
+                new SsmModule(node),
+                new SecretsManagerModule(node),
                 new LogsModule(node));
     }
 

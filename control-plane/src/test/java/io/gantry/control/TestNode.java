@@ -7,6 +7,7 @@ import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.MemoryHttpClient;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.live.LocalLiveStore;
 import io.gantry.control.kernel.log.LocalLog;
 import io.gantry.control.kernel.raft.Release;
@@ -76,7 +77,8 @@ public final class TestNode {
                         random,
                         new NodeContext.Loops(time, time, time),
                         Waiting.BLOCKING,
-                        storage);
+                        storage,
+                        Keyring.inMemory());
         var identity =
                 new InstallationIdentity(
                         REGION, ACCOUNT, new InstallationIdentity.AccessKey("AKIA", "secret"));

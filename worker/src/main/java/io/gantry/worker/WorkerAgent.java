@@ -23,6 +23,7 @@ import io.gantry.worker.logs.AwsLogsRuntime;
 import io.gantry.worker.logs.LogCredentials;
 import io.gantry.worker.logs.LogsClient;
 import io.gantry.worker.lookup.Lookups;
+import io.gantry.worker.lookup.OwnInstallation;
 import io.gantry.worker.process.ProcessRuntime;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ContainerRuntime;
@@ -206,7 +207,12 @@ public final class WorkerAgent implements AutoCloseable {
     }
 
     private ContainerRuntime runtime(InjectedEnvironment injected, Consumer<AgentEvent> events) {
-        ContainerNeeds needs = new Lookups(config.lookups(), credentials::get);
+        ContainerNeeds needs =
+                new Lookups(
+                        config.lookups(),
+                        new OwnInstallation(
+                                config.endpoints(), accessKey(), this::containerInstanceArn),
+                        credentials::get);
         boolean engine =
                 switch (config.engine()) {
                     case DOCKER -> true;

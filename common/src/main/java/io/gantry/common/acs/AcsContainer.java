@@ -75,6 +75,11 @@ public record AcsContainer(
 
     /** The same container with other variables. */
     public AcsContainer withEnvironment(Map<String, String> variables) {
+        return with(variables, dockerConfig);
+    }
+
+    /** The same container with other variables and another configuration of the engine. */
+    public AcsContainer with(Map<String, String> variables, @Nullable DockerConfig config) {
         return new AcsContainer(
                 name,
                 image,
@@ -97,7 +102,7 @@ public record AcsContainer(
                 healthCheckType,
                 logsAuthStrategy,
                 registryAuthentication,
-                dockerConfig,
+                config,
                 overrides,
                 containerArn,
                 managedAgents,

@@ -4,6 +4,7 @@ import io.gantry.common.model.IdSource;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.common.time.Waiting;
+import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.blob.BlobStore;
 import io.gantry.control.kernel.blob.MemoryBlobStore;
 import io.gantry.control.kernel.live.LiveStore;
@@ -28,7 +29,8 @@ public record NodeContext(
         RandomGenerator random,
         Loops loops,
         Waiting waiting,
-        Storage storage) {
+        Storage storage,
+        Keyring keyring) {
     /**
      * Where bulk data is kept.
      *

@@ -28,7 +28,7 @@ public final class OperatorRefused extends RuntimeException {
         return new OperatorRefused(503, "ServerException", message);
     }
 
-    static OperatorRefused denied(String message) {
+    public static OperatorRefused denied(String message) {
         return new OperatorRefused(403, "AccessDeniedException", message);
     }
 

@@ -9,6 +9,7 @@ import io.gantry.control.Modules;
 import io.gantry.control.NodeLogic;
 import io.gantry.control.NodeLogic.Choices;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.live.LiveStore;
 import io.gantry.control.kernel.raft.Release;
 import io.gantry.control.kernel.raft.SnapshotImage;
@@ -127,7 +128,8 @@ public final class ControlNode {
                                 own,
                                 loops,
                                 world.strands(),
-                                NodeContext.Storage.inMemory()),
+                                NodeContext.Storage.inMemory(),
+                                Keyring.inMemory()),
                         log.clock(),
                         () -> CompletableFuture.completedFuture(Release.OWN.level()),
                         new Choices(

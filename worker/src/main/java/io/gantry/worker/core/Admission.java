@@ -120,8 +120,13 @@ final class Admission {
                 return "environmentFiles need a value and the type s3";
             }
         }
-        if (!container.secrets().isEmpty()) {
-            return "secrets are not supported";
+        for (AcsContainer.Secret secret : container.secrets()) {
+            if (secret.name() == null
+                    || secret.valueFrom() == null
+                    || "MOUNT_POINT".equals(secret.type())
+                    || !Set.of("ssm", "asm").contains(String.valueOf(secret.provider()))) {
+                return "secrets need a name, a valueFrom and the provider ssm or asm, and cannot be mounted";
+            }
         }
         AcsContainer.RegistryAuthentication registry = container.registryAuthentication();
         if (registry != null

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where to look things up. An endpoint that is not set is AWS' public one of the region in
- * question.
+ * Where to look things up. Without an endpoint, secrets come from the worker's own control plane
+ * and the rest from AWS' public endpoint of the region in question.
  *
  * @param region of whatever does not name its own
  * @param environmentFiles directories whose files containers may take their variables from
@@ -34,7 +34,7 @@ public record LookupSettings(
         return ecr == null ? amazon("api.ecr", ofRegion) : ecr;
     }
 
-    private static URI amazon(String service, String region) {
+    static URI amazon(String service, String region) {
         String suffix = region.startsWith("cn-") ? "amazonaws.com.cn" : "amazonaws.com";
         return URI.create("https://%s.%s.%s".formatted(service, region, suffix));
     }

@@ -18,24 +18,45 @@ public final class Lookups implements ContainerNeeds {
 
     private final EnvironmentFiles files;
     private final RegistryLogins logins;
+    private final SecretStores stores;
 
     /**
      * Looks things up where {@code settings} say.
      *
      * @param pushed the latest credentials of an id that the control plane has pushed, or null
      */
-    public Lookups(LookupSettings settings, Function<String, @Nullable RoleCredentials> pushed) {
-        this(settings, new ExecutionRole(pushed, CREDENTIALS_LIMIT), new AwsClient());
+    public Lookups(
+            LookupSettings settings,
+            OwnInstallation installation,
+            Function<String, @Nullable RoleCredentials> pushed) {
+        this(settings, installation, new ExecutionRole(pushed, CREDENTIALS_LIMIT), new AwsClient());
     }
 
-    Lookups(LookupSettings settings, ExecutionRole role, AwsClient client) {
+    Lookups(
+            LookupSettings settings,
+            OwnInstallation installation,
+            ExecutionRole role,
+            AwsClient client) {
+        stores = new SecretStores(settings, installation, role, client);
         files = new EnvironmentFiles(settings, role, client);
-        logins = new RegistryLogins(settings, role, client);
+        logins = new RegistryLogins(settings, role, client, stores);
     }
 
     /** Names of the agent capabilities that hold because of these lookups. */
     public static List<String> capabilities() {
-        return List.of("ecs.capability.env-files.s3", "gantry.capability.env-files.local");
+        return List.of(
+                "ecs.capability.env-files.s3",
+                "gantry.capability.env-files.local",
+                "ecs.capability.secrets.ssm.environment-variables",
+                "ecs.capability.secrets.asm.environment-variables",
+                "ecs.capability.secrets.ssm.bootstrap.log-driver",
+                "ecs.capability.secrets.asm.bootstrap.log-driver");
+    }
+
+    @Override
+    public Map<String, String> secretValues(AcsTask task, List<AcsContainer.Secret> secrets)
+            throws InterruptedException {
+        return new SecretValues(stores, task).fetch(secrets);
     }
 
     @Override

@@ -25,8 +25,11 @@ final class RegistryLogins {
     private final LookupSettings settings;
     private final ExecutionRole role;
     private final AwsClient client;
+    private final SecretStores stores;
 
-    RegistryLogins(LookupSettings settings, ExecutionRole role, AwsClient client) {
+    RegistryLogins(
+            LookupSettings settings, ExecutionRole role, AwsClient client, SecretStores stores) {
+        this.stores = stores;
         this.settings = settings;
         this.role = role;
         this.client = client;
@@ -45,7 +48,7 @@ final class RegistryLogins {
                 throw new IOException("unable to find execution role credentials");
             }
             if ("asm".equals(wanted.type()) && secret != null) {
-                return fromSecret(secret, key);
+                return fromSecret(task, secret);
             }
             if ("ecr".equals(wanted.type()) && ecr != null) {
                 return fromEcr(ecr, key);
@@ -60,39 +63,24 @@ final class RegistryLogins {
         }
     }
 
-    private RegistryLogin fromSecret(AsmAuthData wanted, ExecutionRole.Key key)
+    private RegistryLogin fromSecret(AcsTask task, AsmAuthData wanted)
             throws IOException, InterruptedException {
         String id = wanted.credentialsParameter();
         if (id == null || id.isBlank()) {
             throw new IOException("credentialsParameter is missing");
         }
-        String region = region(id, wanted.region());
+        String region = stores.region(task, id, wanted.region());
         ObjectNode request = AcsJson.mapper().createObjectNode().put("SecretId", id);
         JsonNode answer;
         try {
-            answer =
-                    client.call(
-                            settings.secretsManager(region),
-                            new AwsClient.Service("secretsmanager", region),
-                            "secretsmanager.GetSecretValue",
-                            request,
-                            key);
+            answer = stores.getSecretValue(task, region, request);
         } catch (IOException failure) {
             throw new IOException(
-                    "fetching secret data from AWS Secrets Manager in region %s: %s"
-                            .formatted(region, failure.getMessage()),
+                    "fetching secret data from AWS Secrets Manager in region %s: %s (%s)"
+                            .formatted(region, failure.getMessage(), id),
                     failure);
         }
         return loginIn(answer.path("SecretString").asString(""), id);
-    }
-
-    /** The fourth part of an ARN; what the order says for a mere name. */
-    private String region(String id, @Nullable String said) {
-        String[] parts = id.split(":", 5);
-        if (parts.length == 5 && parts[0].equals("arn") && !parts[3].isEmpty()) {
-            return parts[3];
-        }
-        return said == null || said.isEmpty() ? settings.region() : said;
     }
 
     private static RegistryLogin loginIn(String secret, String id) throws IOException {

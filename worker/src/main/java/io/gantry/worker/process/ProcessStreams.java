@@ -171,6 +171,7 @@ final class ProcessStreams implements ContainerStreams {
             builder.environment().put("TERM", "xterm-256color");
         }
         builder.environment().putAll(spec.environment());
+        builder.environment().putAll(ProcessSecrets.ofRunning(place));
         return builder.start();
     }
 

@@ -14,6 +14,7 @@ import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.common.check.Check;
 import io.gantry.worker.runtime.NamedFailureException;
 import io.gantry.worker.runtime.RegistryLogin;
+import io.gantry.worker.session.AccessKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -64,7 +65,13 @@ final class LookupsTest {
                 new LookupSettings(
                         "us-east-1", aws().uri(), aws().uri(), aws().uri(), List.of(directory));
         return new Lookups(
-                settings, new ExecutionRole(pushed::get, Duration.ofMillis(300)), new AwsClient());
+                settings,
+                new OwnInstallation(
+                        List.of(aws().uri()),
+                        () -> new AccessKey("unused", "unused", null),
+                        () -> null),
+                new ExecutionRole(pushed::get, Duration.ofMillis(300)),
+                new AwsClient());
     }
 
     private static AcsContainerBuilder web() {
@@ -224,7 +231,9 @@ final class LookupsTest {
                 .hasMessage(
                         "ResourceInitializationError: unable to pull secrets or registry auth:"
                                 + " fetching secret data from AWS Secrets Manager in region eu-west-1:"
-                                + " AccessDeniedException: not you, status code: 400");
+                                + " AccessDeniedException: not you, status code: 400 ("
+                                + SECRET_ARN
+                                + ")");
     }
 
     @Test

@@ -25,7 +25,15 @@ final class Trail {
     private static final String HIDDEN = "HIDDEN_DUE_TO_SECURITY_REASONS";
     private static final String ENVIRONMENT = "environment";
     private static final Set<String> SECRETS =
-            Set.of("tokenValue", "secretAccessKey", "sessionToken");
+            Set.of(
+                    "tokenValue",
+                    "secretAccessKey",
+                    "sessionToken",
+                    "SecretString",
+                    "SecretBinary",
+                    "encryptionKeys");
+    private static final Set<String> SECRET_STORES =
+            Set.of("ssm.amazonaws.com", "secretsmanager.amazonaws.com");
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private Trail() {}
@@ -44,9 +52,17 @@ final class Trail {
         line.put("userAgent", call.userAgent());
         if (call.problem() != null) {
             line.put("errorCode", call.problem().code());
-            line.put("errorMessage", call.problem().message());
+            // A parser's message may quote the request.
+            boolean quotes =
+                    SECRET_STORES.contains(call.source())
+                            && call.problem().code().equals("SerializationException");
+            line.put("errorMessage", quotes ? HIDDEN : call.problem().message());
         }
-        line.set("requestParameters", hidden(call.request().get()));
+        JsonNode request = hidden(call.request().get());
+        if (call.name().equals("PutParameter") && request instanceof ObjectNode parameter) {
+            parameter.put("Value", HIDDEN);
+        }
+        line.set("requestParameters", request);
         line.set("responseElements", hidden(call.response().get()));
         line.put("requestID", call.requestId());
         line.put("eventID", id.toString());

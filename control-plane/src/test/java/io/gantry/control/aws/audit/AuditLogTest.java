@@ -22,11 +22,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.KeyValuePair;
 import software.amazon.awssdk.services.ecs.model.ListTasksRequest;
 import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 import software.amazon.awssdk.services.ecs.model.SubmitTaskStateChangeRequest;
+import software.amazon.awssdk.services.secretsmanager.model.CreateSecretRequest;
+import software.amazon.awssdk.services.ssm.model.PutParameterRequest;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -116,6 +119,33 @@ class AuditLogTest {
         assertThat(first.has("errorCode")).isFalse();
         assertThat(JsonMapper.shared().readTree(lines.getLast()).path("errorCode").asString())
                 .isEqualTo("ClientException");
+    }
+
+    @Test
+    void valuesOfSecretsAndParametersAreHidden() throws IOException {
+        try (AuditLog log = open(time)) {
+            log.answered(
+                    call(
+                            "PutParameter",
+                            PutParameterRequest.builder().name("shown").value("s3cret").build(),
+                            null));
+            log.answered(
+                    call(
+                            "CreateSecret",
+                            CreateSecretRequest.builder()
+                                    .name("shown")
+                                    .secretString("s3cret")
+                                    .secretBinary(SdkBytes.fromUtf8String("s3cret"))
+                                    .build(),
+                            null));
+        }
+        assertThat(read("1h"))
+                .hasSize(2)
+                .allSatisfy(
+                        line ->
+                                assertThat(line)
+                                        .contains("shown")
+                                        .doesNotContain("s3cret", "czNjcmV0"));
     }
 
     @Test

@@ -198,6 +198,7 @@ public final class Payloads {
                 .command(definition.command())
                 .entryPoint(definition.entryPoint())
                 .environment(environment(definition))
+                .secrets(SecretPayloads.of(definition, realm.region()))
                 .environmentFiles(
                         definition.environmentFiles().stream().map(Payloads::file).toList())
                 .portMappings(definition.portMappings().stream().map(Payloads::port).toList())

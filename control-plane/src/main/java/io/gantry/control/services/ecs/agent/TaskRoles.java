@@ -50,11 +50,17 @@ record TaskRoles(@Nullable RoleCredentials application, @Nullable RoleCredential
         if (role == null || role.isEmpty()) {
             return null;
         }
-        // ECS takes short names, too.
+        // ECS takes short names, too. An ARN of any other account resolves by name in the task's.
+        Arn given = Arn.parse(role);
         String arn =
-                role.startsWith("arn:")
+                given == null && role.startsWith("arn:")
                         ? role
-                        : new Arn("iam", "", realm.account(), "role/" + role).toString();
+                        : new Arn(
+                                        "iam",
+                                        "",
+                                        realm.account(),
+                                        given == null ? "role/" + role : given.resource())
+                                .toString();
         var assumed = new AssumedRole(arn, new Payloads(realm).arn(task), application);
         return RoleKeys.of(realm).issue(assumed, now);
     }

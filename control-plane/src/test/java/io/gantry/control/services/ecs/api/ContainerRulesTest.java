@@ -20,6 +20,7 @@ import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.EnvironmentFile;
 import software.amazon.awssdk.services.ecs.model.PortMapping;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
+import software.amazon.awssdk.services.ecs.model.Secret;
 
 /** Each member of a container: what it may be, and the words for what it may not. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
@@ -93,6 +94,38 @@ class ContainerRulesTest {
                                                         "arn:aws:secretsmanager:eu-west-1:"
                                                                 + "123456789012:secret:a/b-x1Y"))),
                 good("a secret", c -> c.repositoryCredentials(r -> r.credentialsParameter("a/b"))),
+                good(
+                        "secrets in each form",
+                        c ->
+                                c.secrets(
+                                        Stream.of(
+                                                        "name",
+                                                        "/path/name:3",
+                                                        "arn:aws:ssm:eu-west-1:111122223333:parameter/a/b",
+                                                        "arn:aws:secretsmanager:eu-west-1:111122223333:secret:db",
+                                                        "arn:aws:secretsmanager:eu-west-1:111122223333:secret:rds!db-AbCdEf:password::")
+                                                .map(
+                                                        from ->
+                                                                Secret.builder()
+                                                                        .name(from)
+                                                                        .valueFrom(from)
+                                                                        .build())
+                                                .toList())),
+                good(
+                        "a required log option from a secret",
+                        c ->
+                                c.logConfiguration(
+                                        l ->
+                                                l.logDriver("splunk")
+                                                        .options(
+                                                                Map.of(
+                                                                        "splunk-url",
+                                                                        "https://splunk"))
+                                                        .secretOptions(
+                                                                s ->
+                                                                        s.name("splunk-token")
+                                                                                .valueFrom(
+                                                                                        "token")))),
                 good("a GPU", c -> c.resourceRequirements(r -> r.type("GPU").value("4"))),
                 good("a hundred port ranges", c -> c.portMappings(ranges(100))),
                 good(
@@ -282,8 +315,19 @@ class ContainerRulesTest {
                         WRONG + "'user' must be a user, or a user and a group: 'a:b:c'.",
                         c -> c.user("a:b:c")),
                 bad(
-                        "'containerDefinitions.main.secrets' is not supported.",
-                        c -> c.secrets(s -> s.name("a").valueFrom("b"))),
+                        WRONG + "The secret 'a' has the name of an environment variable.",
+                        c ->
+                                c.secrets(s -> s.name("a").valueFrom("b"))
+                                        .environment(e -> e.name("a").value("c"))),
+                bad(
+                        WRONG
+                                + "The valueFrom of secret 'a' must be the name or ARN of a parameter, or the ARN of a secret, optionally followed by :json-key:version-stage:version-id with all three colons.",
+                        c ->
+                                c.secrets(
+                                        s ->
+                                                s.name("a")
+                                                        .valueFrom(
+                                                                "arn:aws:secretsmanager:eu-west-1:111122223333:secret:b:key"))),
                 bad(
                         "'containerDefinitions.main.credentialSpecs' is not supported.",
                         c -> c.credentialSpecs("credentialspec:arn:aws:s3:::a")),
@@ -472,8 +516,7 @@ class ContainerRulesTest {
                                                                         "awslogs-create-group",
                                                                         "yes")))),
                 bad(
-                        "'containerDefinitions.main.logConfiguration.secretOptions' is not"
-                                + " supported.",
+                        "Log driver splunk disallows options: a",
                         c ->
                                 c.logConfiguration(
                                         l ->

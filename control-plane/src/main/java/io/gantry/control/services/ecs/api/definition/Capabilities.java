@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.api.definition;
 
 import io.gantry.common.model.EcrImage;
 import io.gantry.common.model.ImageReference;
+import io.gantry.common.model.SecretReference;
 import io.gantry.common.model.VpcNetwork;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import software.amazon.awssdk.services.ecs.model.LinuxParameters;
 import software.amazon.awssdk.services.ecs.model.LogConfiguration;
 import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import software.amazon.awssdk.services.ecs.model.RuntimePlatform;
+import software.amazon.awssdk.services.ecs.model.Secret;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /**
@@ -127,6 +129,7 @@ public final class Capabilities {
     private void container(ContainerDefinition container) {
         needs(HOST_IMAGE.equals(container.image()), PROCESS_ENGINE);
         registry(container);
+        secrets(container.secrets(), "environment-variables");
         log(container.logConfiguration());
         kernel(container.linuxParameters());
         container.dockerSecurityOptions().forEach(this::securityOption);
@@ -163,8 +166,16 @@ public final class Capabilities {
         }
     }
 
+    private void secrets(List<Secret> secrets, String use) {
+        for (Secret secret : secrets) {
+            String provider = SecretReference.parse(secret.valueFrom()) == null ? "ssm" : "asm";
+            names.add(ECS + "secrets." + provider + '.' + use);
+        }
+    }
+
     private void log(@Nullable LogConfiguration logging) {
         if (logging != null) {
+            secrets(logging.secretOptions(), "bootstrap.log-driver");
             String driver = logging.logDriverAsString();
             names.add(AMAZON + "logging-driver." + driver);
             needsApi(true, LOG_DRIVER_VERSIONS.getOrDefault(driver, 18));

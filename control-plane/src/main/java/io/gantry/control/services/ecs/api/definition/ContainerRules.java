@@ -27,8 +27,8 @@ final class ContainerRules {
     private static final Pattern USER = Pattern.compile("[^\\s:]+(:[^\\s:]+)?");
     private static final Pattern SECRET =
             Pattern.compile(
-                    "arn:aws[a-z-]*:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\\w/+=.@-]{1,512}"
-                            + "|[\\w/+=.@-]{1,512}");
+                    "arn:aws[a-z-]*:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\\w/+=.@!-]{1,519}"
+                            + "|[\\w/+=.@!-]{1,512}");
     private static final Set<String> SUPPORTED =
             Set.of(
                     "name",
@@ -42,6 +42,7 @@ final class ContainerRules {
                     "entryPoint",
                     "command",
                     "environment",
+                    "secrets",
                     "mountPoints",
                     "volumesFrom",
                     "linuxParameters",
@@ -112,6 +113,7 @@ final class ContainerRules {
         registry(container.repositoryCredentials());
         sizes();
         environment();
+        SecretRules.check(container, complaints);
         EnvironmentFiles.check(container.environmentFiles(), complaints);
         GpuRules.check(container.resourceRequirements(), complaints);
         mountPoints();

@@ -88,13 +88,16 @@ final class LogRules {
         if (logging == null) {
             return;
         }
-        complaints.refuseAllBut(Set.of("logDriver", "options"), logging, "logConfiguration.");
+        complaints.refuseAllBut(
+                Set.of("logDriver", "options", "secretOptions"), logging, "logConfiguration.");
         String driver = logging.logDriverAsString();
         Set<String> known = OPTIONS.get(driver);
         if (known == null) {
             throw complaints.unsupported("logConfiguration.logDriver", driver);
         }
-        var strange = new TreeSet<>(logging.options().keySet());
+        var given = new TreeSet<>(logging.options().keySet());
+        logging.secretOptions().forEach(option -> given.add(option.name()));
+        var strange = new TreeSet<>(given);
         boolean awslogs = driver.equals(AwsLogsOptions.DRIVER);
         if (!awslogs) {
             strange.removeAll(ALL);
@@ -105,7 +108,7 @@ final class LogRules {
                     "Log driver " + driver + " disallows options: " + String.join(", ", strange));
         }
         var missing = new TreeSet<>(REQUIRED.getOrDefault(driver, Set.of()));
-        missing.removeAll(logging.options().keySet());
+        missing.removeAll(given);
         if (!missing.isEmpty()) {
             throw ApiErrors.client(
                     "Log driver " + driver + " requires options: " + String.join(", ", missing));

@@ -1,0 +1,139 @@
+package io.gantry.control.aws;
+
+import io.gantry.common.check.Check;
+import io.gantry.control.aws.core.EncryptedValues;
+import io.gantry.control.aws.core.EncryptedValues.Value;
+import io.gantry.control.aws.crypto.EncryptionKey;
+import io.gantry.control.aws.crypto.KeyUnavailableException;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.View;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Writes resources together with their encrypted values, and decrypts those, for one request. */
+public final class EncryptedResources<M extends EncryptedValues.Owner> {
+    private static final int MAX_ATTEMPTS = 50;
+
+    private final RequestContext context;
+    private final ResourceType<M> type;
+    private final String encryptionError;
+    private final String decryptionError;
+
+    /** Takes the service's error codes for a key that is missing or wrong. */
+    public EncryptedResources(
+            RequestContext context,
+            ResourceType<M> type,
+            String encryptionError,
+            String decryptionError) {
+        this.context = context;
+        this.type = type;
+        this.encryptionError = encryptionError;
+        this.decryptionError = decryptionError;
+    }
+
+    /**
+     * Creates or changes a resource. Values of versions that it no longer has are removed.
+     *
+     * @param next reads the current resource and derives the new one; runs again after a conflict
+     * @param plaintext the value of the last version, if that version is new
+     */
+    public Resource<M> put(Supplier<Resource<M>> next, byte @Nullable [] plaintext) {
+        Reply earlier = context.earlierReply();
+        if (earlier != null) {
+            return stored(earlier);
+        }
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            View before = context.state();
+            Resource<M> row = next.get();
+            var values =
+                    new EncryptedValues.UpdateValues(
+                            type.reference(row.id()),
+                            plaintext == null ? List.of() : newValue(before, row, plaintext),
+                            row.model().versionIds());
+            // Validated against the state that newValue saw.
+            Resource<M> old = type.find(before, row.id());
+            if (row.version() != (old == null ? 0 : old.version())) {
+                continue;
+            }
+            var put = new ResourceCommands.PutResource(row);
+            Reply reply = context.log().commit(Command.Atomic.of(List.of(values, put)));
+            if (!(reply instanceof Reply.Rejected) || !changedSince(row)) {
+                return stored(reply);
+            }
+        }
+        throw AwsErrors.unavailable("The resource is changing too often. Please try again.");
+    }
+
+    private boolean changedSince(Resource<M> proposed) {
+        Resource<M> now = type.find(context.state(), proposed.id());
+        return proposed.version() != (now == null ? 0 : now.version());
+    }
+
+    private List<Value> newValue(View state, Resource<M> row, byte[] plaintext) {
+        String id = valueId(row, row.model().versionIds().getLast());
+        if (state.get(EncryptedValues.TABLE, id) != null) {
+            return List.of();
+        }
+        if (state.level() < 2) {
+            throw AwsErrors.of(
+                    encryptionError, "Values can be stored once all nodes have been upgraded.");
+        }
+        NodeContext node = context.node();
+        try {
+            EncryptionKey key =
+                    node.keyring()
+                            .forEncryption(
+                                    EncryptedValues.fingerprintInUse(node.replica().state()));
+            return List.of(new Value(id, key.fingerprint(), key.encrypt(plaintext, binding(id))));
+        } catch (KeyUnavailableException unavailable) {
+            throw error(encryptionError, unavailable);
+        }
+    }
+
+    /** Deletes a resource with its values, and returns its last state. */
+    public Resource<M> delete(String id) {
+        Command values = EncryptedValues.deletion(type.reference(id));
+        return stored(context.log().commit(Command.Atomic.of(List.of(values, type.deletion(id)))));
+    }
+
+    /** The encrypted value of a version, from the state that {@code row} was read from. */
+    public Value encrypted(View state, Resource<M> row, String version) {
+        return Check.present(state.get(EncryptedValues.TABLE, valueId(row, version)), row.id());
+    }
+
+    /** The value of a version, from the state that {@code row} was read from. */
+    public byte[] decrypt(View state, Resource<M> row, String version) {
+        Value value = encrypted(state, row, version);
+        try {
+            return context.node()
+                    .keyring()
+                    .require(value.fingerprint())
+                    .decrypt(value.ciphertext(), binding(value.id()));
+        } catch (KeyUnavailableException unavailable) {
+            throw error(decryptionError, unavailable);
+        }
+    }
+
+    private String valueId(Resource<M> row, String version) {
+        return EncryptedValues.id(type.reference(row.id()), version);
+    }
+
+    private String binding(String valueId) {
+        return context.region() + "/" + valueId;
+    }
+
+    private static RuntimeException error(String code, KeyUnavailableException cause) {
+        String message = String.valueOf(cause.getMessage());
+        return cause.isTemporary() ? AwsErrors.unavailable(message) : AwsErrors.of(code, message);
+    }
+
+    @SuppressWarnings("unchecked") // The command was about a resource of this type.
+    private Resource<M> stored(Reply reply) {
+        return (Resource<M>) ((ResourceCommands.Stored) RequestContext.accepted(reply)).resource();
+    }
+}

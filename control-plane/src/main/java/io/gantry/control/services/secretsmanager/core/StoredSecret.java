@@ -1,0 +1,113 @@
+package io.gantry.control.services.secretsmanager.core;
+
+import io.gantry.control.aws.core.EncryptedValues;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A secret without its values.
+ *
+ * @param versions oldest first
+ * @param stages the version id of each staging label
+ * @param deletion null unless the secret is in its recovery window
+ */
+public record StoredSecret(
+        String arn,
+        @Nullable String description,
+        @Nullable String kmsKeyId,
+        List<Version> versions,
+        Map<String, String> stages,
+        long changedAtMillis,
+        @Nullable Deletion deletion)
+        implements EncryptedValues.Owner {
+    public static final String CURRENT = "AWSCURRENT";
+    public static final String PREVIOUS = "AWSPREVIOUS";
+
+    private static final int MAX_VERSIONS = 100;
+
+    /** The attributes of one version. */
+    public record Version(String id, boolean binary, long createdAtMillis) {}
+
+    /** A recovery window. */
+    public record Deletion(long requestedAtMillis, long dueAtMillis) {}
+
+    public StoredSecret {
+        versions = List.copyOf(versions);
+        stages = Collections.unmodifiableMap(new TreeMap<>(stages));
+    }
+
+    /** A secret without versions. */
+    public static StoredSecret of(String arn) {
+        return new StoredSecret(arn, null, null, List.of(), Map.of(), 0, null);
+    }
+
+    @Override
+    public List<String> versionIds() {
+        return versions.stream().map(Version::id).toList();
+    }
+
+    public @Nullable Version version(@Nullable String id) {
+        return versions.stream().filter(each -> each.id().equals(id)).findFirst().orElse(null);
+    }
+
+    public List<String> stagesOf(String versionId) {
+        return stages.entrySet().stream()
+                .filter(stage -> stage.getValue().equals(versionId))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Adds a version, and drops the oldest without a stage if there are too many. */
+    public StoredSecret plus(Version version) {
+        var all = new ArrayList<>(versions);
+        if (all.size() >= MAX_VERSIONS) {
+            versions.stream()
+                    .filter(each -> !stages.containsValue(each.id()))
+                    .findFirst()
+                    .ifPresent(all::remove);
+        }
+        all.add(version);
+        return new StoredSecret(arn, description, kmsKeyId, all, stages, changedAtMillis, deletion);
+    }
+
+    /**
+     * Moves a stage. The version that loses AWSCURRENT becomes AWSPREVIOUS.
+     *
+     * @param versionId null removes the stage
+     */
+    public StoredSecret staged(String stage, @Nullable String versionId) {
+        var moved = new TreeMap<>(stages);
+        String from = versionId == null ? moved.remove(stage) : moved.put(stage, versionId);
+        if (stage.equals(CURRENT) && from != null && !from.equals(versionId)) {
+            moved.put(PREVIOUS, from);
+        }
+        return new StoredSecret(
+                arn, description, kmsKeyId, versions, moved, changedAtMillis, deletion);
+    }
+
+    /** Records a change. A null attribute keeps its value, and an empty one is removed. */
+    public StoredSecret changed(
+            long nowMillis, @Nullable String newDescription, @Nullable String newKmsKeyId) {
+        return new StoredSecret(
+                arn,
+                updated(description, newDescription),
+                updated(kmsKeyId, newKmsKeyId),
+                versions,
+                stages,
+                nowMillis,
+                deletion);
+    }
+
+    private static @Nullable String updated(@Nullable String old, @Nullable String given) {
+        return given == null ? old : given.isEmpty() ? null : given;
+    }
+
+    public StoredSecret withDeletion(@Nullable Deletion changed) {
+        return new StoredSecret(
+                arn, description, kmsKeyId, versions, stages, changedAtMillis, changed);
+    }
+}

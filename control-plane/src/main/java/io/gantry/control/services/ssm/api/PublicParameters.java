@@ -1,0 +1,28 @@
+package io.gantry.control.services.ssm.api;
+
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Stands in for the parameters under {@code /aws/service} that templates for ECS read. */
+final class PublicParameters {
+    /** Workers are not launched from images, so any well-formed id serves. */
+    private static final String IMAGE_ID = "ami-00000000000000000";
+
+    private static final Pattern IMAGE =
+            Pattern.compile("/aws/service/ecs/optimized-ami/[\\w./-]+/recommended(/image_id)?");
+    private static final Pattern FLUENT_BIT =
+            Pattern.compile("/aws/service/aws-for-fluent-bit/([\\w.-]+)");
+
+    private PublicParameters() {}
+
+    /** The value of a public parameter; null for any other name. */
+    static @Nullable String valueOf(String name) {
+        if (IMAGE.matcher(name).matches()) {
+            return name.endsWith("/image_id") ? IMAGE_ID : "{\"image_id\":\"" + IMAGE_ID + "\"}";
+        }
+        var tag = FLUENT_BIT.matcher(name);
+        return tag.matches()
+                ? "public.ecr.aws/aws-observability/aws-for-fluent-bit:" + tag.group(1)
+                : null;
+    }
+}

@@ -1,0 +1,82 @@
+package io.gantry.control.services.ssm.core;
+
+import io.gantry.control.aws.core.EncryptedValues;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A parameter without its values.
+ *
+ * @param name as it was created, with or without a leading slash
+ * @param versions oldest first; never empty
+ * @param labels the version number of each label
+ */
+public record StoredParameter(String name, List<Version> versions, Map<String, Long> labels)
+        implements EncryptedValues.Owner {
+    public static final int MAX_VERSIONS = 100;
+
+    /** The attributes of one version. */
+    public record Version(
+            long number,
+            String type,
+            String tier,
+            String dataType,
+            @Nullable String keyId,
+            @Nullable String description,
+            @Nullable String allowedPattern,
+            long modifiedAtMillis,
+            String modifiedBy) {
+        public String id() {
+            return Long.toString(number);
+        }
+    }
+
+    public StoredParameter {
+        versions = List.copyOf(versions);
+        labels = Collections.unmodifiableMap(new TreeMap<>(labels));
+    }
+
+    /** {@code name} and {@code /name} have the same ARN, so they are the same parameter. */
+    public static String idOf(String name) {
+        return name.startsWith("/") ? name : '/' + name;
+    }
+
+    @Override
+    public List<String> versionIds() {
+        return versions.stream().map(Version::id).toList();
+    }
+
+    public Version latest() {
+        return versions.getLast();
+    }
+
+    /** The version of a number or a label; null if there is none. */
+    public @Nullable Version select(String selector) {
+        Long labelled = labels.get(selector);
+        String id = labelled == null ? selector : labelled.toString();
+        return versions.stream().filter(each -> each.id().equals(id)).findFirst().orElse(null);
+    }
+
+    public List<String> labelsOf(long version) {
+        return labels.entrySet().stream()
+                .filter(label -> label.getValue() == version)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Adds a version, and drops the oldest beyond {@link #MAX_VERSIONS}. */
+    public StoredParameter plus(Version version) {
+        var all = new ArrayList<>(versions);
+        all.add(version);
+        return new StoredParameter(
+                name, all.subList(Math.max(0, all.size() - MAX_VERSIONS), all.size()), labels);
+    }
+
+    public StoredParameter withLabels(Map<String, Long> changed) {
+        return new StoredParameter(name, versions, changed);
+    }
+}

@@ -1,0 +1,45 @@
+package io.gantry.worker.lookup;
+
+import io.gantry.common.acs.AcsTask;
+import io.gantry.common.model.Arn;
+import io.gantry.worker.session.AccessKey;
+import java.net.URI;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The control plane that this worker belongs to.
+ *
+ * @param key the worker's own
+ * @param containerInstanceArn gives null until the worker has registered
+ */
+public record OwnInstallation(
+        List<URI> endpoints,
+        Supplier<AccessKey> key,
+        Supplier<@Nullable String> containerInstanceArn) {
+    public OwnInstallation {
+        endpoints = List.copyOf(endpoints);
+    }
+
+    /** Whether the worker is registered with Amazon ECS, whose endpoints serve no other service. */
+    boolean isAmazon() {
+        return endpoints.stream()
+                .allMatch(
+                        uri ->
+                                String.valueOf(uri.getHost())
+                                        .matches(".*\\.amazonaws\\.com(\\.cn)?"));
+    }
+
+    /** The worker's key for a task of its own account; null for any other task. */
+    ExecutionRole.@Nullable Key keyFor(AcsTask task) {
+        Arn worker = Arn.parse(Objects.requireNonNullElse(containerInstanceArn.get(), ""));
+        Arn arn = Arn.parse(task.arn());
+        if (worker == null || arn == null || !worker.account().equals(arn.account())) {
+            return null;
+        }
+        AccessKey own = key.get();
+        return new ExecutionRole.Key(own.id(), own.secret(), own.sessionToken());
+    }
+}

@@ -1,0 +1,101 @@
+package io.gantry.worker.process;
+
+import io.gantry.common.acs.AcsContainer;
+import io.gantry.common.acs.AcsJson;
+import io.gantry.common.acs.AcsTask;
+import io.gantry.worker.runtime.ContainerNeeds;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the secrets of processes in memory. A process's directory has only their references, from
+ * which a restarted worker fetches them again.
+ */
+final class ProcessSecrets {
+    private static final String REFERENCES = "secret-references";
+
+    private final ContainerNeeds needs;
+    private final Map<String, Map<String, String>> byRuntimeId = new ConcurrentHashMap<>();
+
+    ProcessSecrets(ContainerNeeds needs) {
+        this.needs = needs;
+    }
+
+    /** Notes the secrets of a container whose directory exists. */
+    void remember(
+            ProcessDirectory place,
+            AcsTask task,
+            AcsContainer container,
+            Map<String, String> values)
+            throws IOException {
+        if (!values.isEmpty()) {
+            AcsTask references = task.withoutSecrets().withContainers(List.of(container));
+            Files.write(
+                    place.path().resolve(REFERENCES),
+                    AcsJson.mapper().writeValueAsBytes(references));
+            byRuntimeId.put(place.id(), values);
+        }
+    }
+
+    void forget(ProcessDirectory place) {
+        byRuntimeId.remove(place.id());
+    }
+
+    /** The spec with the secrets in its environment. It must not be stored. */
+    ProcessSpec inject(ProcessDirectory place, ProcessSpec spec)
+            throws IOException, InterruptedException {
+        Map<String, String> values = byRuntimeId.get(place.id());
+        if (values == null) {
+            AcsTask task = references(place);
+            if (task == null) {
+                return spec;
+            }
+            values = needs.secretEnvironment(task, task.containers().getFirst());
+        }
+        var environment = new HashMap<>(spec.environment());
+        environment.putAll(values);
+        return new ProcessSpec(
+                spec.key(),
+                spec.name(),
+                spec.command(),
+                environment,
+                spec.workingDirectory(),
+                spec.stopSignal(),
+                spec.bindings());
+    }
+
+    /** The secrets that a running process was started with, read from its environment. */
+    static Map<String, String> ofRunning(ProcessDirectory place) throws IOException {
+        AcsTask task = references(place);
+        ProcStat process = place.began();
+        if (task == null || process == null) {
+            return Map.of();
+        }
+        byte[] environ =
+                Files.readAllBytes(Path.of("/proc", Long.toString(process.pid()), "environ"));
+        var values = new HashMap<String, String>();
+        for (String variable : new String(environ, StandardCharsets.UTF_8).split("\0", -1)) {
+            for (AcsContainer.Secret secret : task.containers().getFirst().secrets()) {
+                String name = String.valueOf(secret.name());
+                if (variable.startsWith(name + '=')) {
+                    values.put(name, variable.substring(name.length() + 1));
+                }
+            }
+        }
+        return values;
+    }
+
+    private static @Nullable AcsTask references(ProcessDirectory place) throws IOException {
+        Path file = place.path().resolve(REFERENCES);
+        return Files.exists(file)
+                ? AcsJson.mapper().readValue(Files.readAllBytes(file), AcsTask.class)
+                : null;
+    }
+}
