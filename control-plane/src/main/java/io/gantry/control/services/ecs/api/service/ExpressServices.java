@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api.service;
 
+import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import io.gantry.control.kernel.state.Token;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
@@ -114,7 +115,10 @@ public final class ExpressServices {
     private static String suitable(ClusterState state, String given) {
         EcsArns names = EcsArns.of(state);
         TaskDefinitionRow row = new Refs(names).activeDefinition(state, given);
-        if (!ExpressConfiguration.suits(row.definition())) {
+        if (row.definition().networkMode() == NetworkMode.AWSVPC) {
+throw ApiErrors.invalid("Express services do not support networkMode=awsvpc; use CreateService.");
+}
+if (!ExpressConfiguration.suits(row.definition())) {
             throw ApiErrors.invalid(
                     "The task definition of an Express service needs a container '%s' with one TCP port, and what Fargate requires."
                             .formatted(ExpressConfiguration.CONTAINER));
