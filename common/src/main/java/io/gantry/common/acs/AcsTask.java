@@ -238,6 +238,7 @@ public record AcsTask(
         private List<AcsVolume> volumes = List.of();
         private List<AcsNetworkInterface> elasticNetworkInterfaces = List.of();
         private List<Association> associations = List.of();
+        private @Nullable String zone;
         private @Nullable Long leaseMillis;
 
         private Builder(String arn, String desiredStatus) {
@@ -312,6 +313,11 @@ public record AcsTask(
             return this;
         }
 
+        public Builder zone(@Nullable String value) {
+            zone = value;
+            return this;
+        }
+
         public Builder associations(List<Association> value) {
             associations = value;
             return this;
@@ -330,7 +336,7 @@ public record AcsTask(
                     version,
                     taskClusterArn,
                     null,
-                    null,
+                    zone,
                     null,
                     cpu,
                     memory,

@@ -123,7 +123,7 @@ final class TaskDocument {
         putTime(node, "PullStartedAt", task.pullStartedAtMillis());
         putTime(node, "PullStoppedAt", task.pullStoppedAtMillis());
         putTime(node, "ExecutionStoppedAt", task.executionStoppedAtMillis());
-        node.put("AvailabilityZone", zone);
+        node.put("AvailabilityZone", spec.zone() == null ? zone : spec.zone());
     }
 
     /** Whole numbers without a decimal point. */

@@ -617,22 +617,50 @@ class AwsvpcTest {
     }
 
     @Test
-void aServiceSaysThatItsTasksGetNoPublicAddress() {
-worker("us-east-1a");
-ecs.registerTaskDefinition(r -> r.family("web").networkMode("awsvpc").cpu("256").memory("512").containerDefinitions(Office.container("main").build()));
-ecs.createService(r -> r.cluster("demo").serviceName("web").taskDefinition("web").launchType("FARGATE").desiredCount(1)
-.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets(A).assignPublicIp(AssignPublicIp.ENABLED))));
-Life.of(office, 1);
-assertThat(service().runningCount()).isEqualTo(1);
-assertThat(service().events()).anyMatch(each -> each.message().contains("has no public range"));
-}
+    void aServiceSaysThatItsTasksGetNoPublicAddress() {
+        worker("us-east-1a");
+        ecs.registerTaskDefinition(
+                r ->
+                        r.family("web")
+                                .networkMode("awsvpc")
+                                .cpu("256")
+                                .memory("512")
+                                .containerDefinitions(Office.container("main").build()));
+        ecs.createService(
+                r ->
+                        r.cluster("demo")
+                                .serviceName("web")
+                                .taskDefinition("web")
+                                .launchType("FARGATE")
+                                .desiredCount(1)
+                                .networkConfiguration(
+                                        n ->
+                                                n.awsvpcConfiguration(
+                                                        a ->
+                                                                a.subnets(A)
+                                                                        .assignPublicIp(
+                                                                                AssignPublicIp
+                                                                                        .ENABLED))));
+        Life.of(office, 1);
+        assertThat(service().runningCount()).isEqualTo(1);
+        assertThat(service().events())
+                .anyMatch(each -> each.message().contains("has no public range"));
+    }
 
-@Test
-void anExpressServiceRejectsAnAwsvpcDefinition() {
-invalid("Express services do not support networkMode=awsvpc", () -> ecs.createExpressGatewayService(r -> r.cluster("demo").serviceName("web").infrastructureRoleArn("infrastructure").taskDefinitionArn("web")));
-}
+    @Test
+    void anExpressServiceRejectsAnAwsvpcDefinition() {
+        invalid(
+                "Express services do not support networkMode=awsvpc",
+                () ->
+                        ecs.createExpressGatewayService(
+                                r ->
+                                        r.cluster("demo")
+                                                .serviceName("web")
+                                                .infrastructureRoleArn("infrastructure")
+                                                .taskDefinitionArn("web")));
+    }
 
-@Test
+    @Test
     void aServiceSaysOnceThatAwsvpcIsEmulated() {
         office.worker("demo", VpcNetwork.MODE_ATTRIBUTE + "=emulated");
         createService(1, in(A));

@@ -1,6 +1,5 @@
 package io.gantry.control.services.ecs.api.service;
 
-import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import io.gantry.control.kernel.state.Token;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
@@ -28,6 +27,7 @@ import software.amazon.awssdk.services.ecs.model.DescribeExpressGatewayServiceRe
 import software.amazon.awssdk.services.ecs.model.EcsException;
 import software.amazon.awssdk.services.ecs.model.ExpressGatewayServiceInclude;
 import software.amazon.awssdk.services.ecs.model.LaunchType;
+import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import software.amazon.awssdk.services.ecs.model.ResourceManagementType;
 import software.amazon.awssdk.services.ecs.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceRequest;
@@ -116,9 +116,10 @@ public final class ExpressServices {
         EcsArns names = EcsArns.of(state);
         TaskDefinitionRow row = new Refs(names).activeDefinition(state, given);
         if (row.definition().networkMode() == NetworkMode.AWSVPC) {
-throw ApiErrors.invalid("Express services do not support networkMode=awsvpc; use CreateService.");
-}
-if (!ExpressConfiguration.suits(row.definition())) {
+            throw ApiErrors.invalid(
+                    "Express services do not support networkMode=awsvpc; use CreateService.");
+        }
+        if (!ExpressConfiguration.suits(row.definition())) {
             throw ApiErrors.invalid(
                     "The task definition of an Express service needs a container '%s' with one TCP port, and what Fargate requires."
                             .formatted(ExpressConfiguration.CONTAINER));

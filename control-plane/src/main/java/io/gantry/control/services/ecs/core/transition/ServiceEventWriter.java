@@ -1,11 +1,9 @@
 package io.gantry.control.services.ecs.core.transition;
 
-import software.amazon.awssdk.services.ecs.model.AwsVpcConfiguration;
-import software.amazon.awssdk.services.ecs.model.AssignPublicIp;
-import io.gantry.control.services.ec2.core.TaskInterface;
-import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.control.services.ec2.core.TaskInterface;
+import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
 import io.gantry.control.services.ecs.core.state.Deployment;
@@ -16,6 +14,8 @@ import io.gantry.control.services.ecs.core.state.Task;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import software.amazon.awssdk.services.ecs.model.AssignPublicIp;
+import software.amazon.awssdk.services.ecs.model.AwsVpcConfiguration;
 
 /** Writes service events, in the words of ECS, which tools search for. */
 final class ServiceEventWriter {
@@ -38,9 +38,11 @@ final class ServiceEventWriter {
                     "runs tasks on a container instance that emulates awsvpc: their addresses are not routable and security groups are not enforced.");
         }
         if (started.stream().map(edit::task).anyMatch(this::lacksPublicIp)) {
-complain(key, "runs tasks without the public IP address that it asks for: their container instance has no public range.");
-}
-stopped.stream()
+            complain(
+                    key,
+                    "runs tasks without the public IP address that it asks for: their container instance has no public range.");
+        }
+        stopped.stream()
                 .filter(census::failing)
                 .map(task -> "(task " + task.id() + ") failed container health checks.")
                 .forEach(sentence -> write(key, sentence));
@@ -63,15 +65,15 @@ stopped.stream()
     }
 
     private boolean lacksPublicIp(Task task) {
-AwsVpcConfiguration network = task.footprint().network();
-if (network == null || network.assignPublicIp() != AssignPublicIp.ENABLED) {
-return false;
-}
-TaskInterface attached = TaskInterfaces.of(edit.tx, task.id().toString());
-return attached != null && attached.publicIp() == null;
-}
+        AwsVpcConfiguration network = task.footprint().network();
+        if (network == null || network.assignPublicIp() != AssignPublicIp.ENABLED) {
+            return false;
+        }
+        TaskInterface attached = TaskInterfaces.of(edit.tx, task.id().toString());
+        return attached != null && attached.publicIp() == null;
+    }
 
-/** Beyond ECS: less important tasks stop in favour of the service. */
+    /** Beyond ECS: less important tasks stop in favour of the service. */
     void preempted(ServiceKey key, List<TaskId> stopped) {
         if (!stopped.isEmpty()) {
             write(key, "has preempted " + running(stopped.size()) + ": " + names(stopped) + ".");
