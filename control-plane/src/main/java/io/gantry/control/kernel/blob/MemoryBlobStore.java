@@ -23,8 +23,12 @@ public final class MemoryBlobStore implements BlobStore {
         if (content == null) {
             throw new NoSuchFileException(id);
         }
+        return slice(id, content, position, length);
+    }
+
+    static byte[] slice(String id, byte[] content, int position, int length) throws EOFException {
         if (position + length > content.length) {
-            throw new EOFException(id);
+            throw new EOFException("blob " + id + " is truncated");
         }
         return Arrays.copyOfRange(content, position, position + length);
     }

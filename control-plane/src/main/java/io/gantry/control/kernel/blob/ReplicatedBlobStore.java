@@ -80,8 +80,11 @@ public final class ReplicatedBlobStore implements BlobStore {
 
     @Override
     public byte[] read(String id, int position, int length) throws IOException {
-        repair(id);
-        return local.read(id, position, length);
+        if (local.contains(id)) {
+            return local.read(id, position, length);
+        }
+        // Not stored here, so that a node with a full disk can still read; repair stores it.
+        return MemoryBlobStore.slice(id, fetch(id), position, length);
     }
 
     @Override

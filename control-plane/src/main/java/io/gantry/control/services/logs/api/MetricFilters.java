@@ -18,6 +18,9 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.PutMetricFilterRespo
 
 /** Stores metric filters. They publish nothing, because there is no CloudWatch Metrics service. */
 public final class MetricFilters {
+    private static final int MAX_DIMENSIONS = 3;
+    private static final int MAX_DIMENSION_LENGTH = 255;
+
     private MetricFilters() {}
 
     public static void serve(Operations operations) {
@@ -29,7 +32,7 @@ public final class MetricFilters {
 
     private static PutMetricFilterResponse put(
             RequestContext context, PutMetricFilterRequest request) {
-        var _ = LogRequests.pattern(request.filterPattern());
+        validate(request);
         String id = request.logGroupName() + ':' + request.filterName();
         var filter =
                 MetricFilter.builder()
@@ -55,6 +58,17 @@ public final class MetricFilters {
                                                             request.logGroupName())));
                 });
         return PutMetricFilterResponse.builder().build();
+    }
+
+    private static void validate(PutMetricFilterRequest request) {
+        var _ = LogRequests.pattern(request.filterPattern());
+        Map<String, String> dimensions = request.metricTransformations().getFirst().dimensions();
+        List<String> system = request.emitSystemFieldDimensions();
+        if (dimensions.size() + system.size() > MAX_DIMENSIONS
+                || Stream.of(dimensions.keySet(), dimensions.values(), system).flatMap(Collection::stream)
+                        .anyMatch(text -> text == null || text.length() > MAX_DIMENSION_LENGTH)) {
+            throw LogRequests.invalid("A metric can have 3 dimensions of at most 255 characters.");
+        }
     }
 
     private static DeleteMetricFilterResponse delete(

@@ -1,0 +1,80 @@
+package io.gantry.control.kernel.blob;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReplicatedBlobStoreTest {
+    private static final byte[] CONTENT = "content".getBytes(UTF_8);
+
+    @TempDir Path directory;
+
+    private record FakePeer(boolean up) implements ReplicatedBlobStore.Peer {
+        @Override
+        public CompletableFuture<?> replicate(String id) {
+            return up ? CompletableFuture.completedFuture(id) : CompletableFuture.failedFuture(new IOException("down"));
+        }
+
+        @Override
+        public byte[] fetch(String id) throws IOException {
+            if (!up) {
+                throw new IOException("down");
+            }
+            return CONTENT;
+        }
+    }
+
+    private ReplicatedBlobStore store(int up, int down, long minFreeBytes) throws IOException {
+        List<ReplicatedBlobStore.Peer> peers = new ArrayList<>(Collections.nCopies(down, new FakePeer(false)));
+        peers.addAll(Collections.nCopies(up, new FakePeer(true)));
+        return new ReplicatedBlobStore(new DirectoryBlobStore(directory, minFreeBytes), () -> peers);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,0", "1,0", "1,1", "2,1", "2,2"})
+    void aMajorityAcceptsAWrite(int up, int down) throws IOException {
+        store(up, down, 0).put("a", CONTENT);
+        assertThat(directory.resolve("a")).hasBinaryContent(CONTENT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,1", "0,2", "1,2", "1,3"})
+    void aMinorityRejectsAWrite(int up, int down) {
+        assertThatIOException().isThrownBy(() -> store(up, down, 0).put("a", CONTENT));
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aMissingBlobIsReadAndCopiedFromAPeer() throws IOException {
+        var store = store(1, 1, 0);
+        assertThat(store.read("a", 1, 2)).asString(UTF_8).isEqualTo("on");
+        store.repair("a");
+        assertThat(directory.resolve("a")).hasBinaryContent(CONTENT);
+    }
+
+    @Test
+    void aFullDiskRejectsWritesButNotReads() throws IOException {
+        var store = store(2, 0, Long.MAX_VALUE);
+        assertThatIOException().isThrownBy(() -> store.put("a", CONTENT)).withMessageContaining("disk space");
+        assertThat(store.read("a", 0, CONTENT.length)).isEqualTo(CONTENT);
+    }
+
+    @Test
+    void anIdCannotLeaveTheDirectory() throws IOException {
+        Files.write(directory.resolve("secret"), CONTENT);
+        var local = new DirectoryBlobStore(directory.resolve("blobs"), 0);
+        assertThatIOException().isThrownBy(() -> local.read("../secret"));
+    }
+}

@@ -1,0 +1,177 @@
+package io.gantry.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.config.Settings;
+import io.gantry.control.ControlPlane;
+import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.aws.blob.S3BlobStore;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
+import software.amazon.awssdk.services.cloudwatchlogs.model.FilteredLogEvent;
+import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** Log events in the real object stores, with control-plane nodes in this process. */
+class LogStorageTest {
+    private static final String KEY = "AKIDEXAMPLE";
+    private static final String SECRET = "example-secret";
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    @TempDir Path directory;
+
+    private final int port = TestPorts.reserve(30);
+    private final Map<Integer, ControlPlane> nodes = new HashMap<>();
+
+    @AfterEach
+    void stop() {
+        nodes.values().forEach(ControlPlane::close);
+    }
+
+    private int port(int node) {
+        return port + 3 * node;
+    }
+
+    private void start(int node, int size, Map<String, String> more) throws IOException {
+        Path data = Files.createDirectories(directory.resolve("n" + node));
+        Files.writeString(data.resolve("root-credentials"), "aws_access_key_id = " + KEY + "\naws_secret_access_key = " + SECRET + "\n");
+        var settings = new HashMap<>(more);
+        settings.put("GANTRY_NODE_ID", "n" + node);
+        settings.put("GANTRY_DATA_DIR", data.toString());
+        settings.put("GANTRY_PEERS", IntStream.range(0, size).mapToObj(i -> "n" + i + "=127.0.0.1:" + port(i)).collect(Collectors.joining(",")));
+        nodes.put(node, ControlPlane.start(ControlPlaneConfig.from(Settings.of(null, settings))));
+    }
+
+    private static <B extends AwsClientBuilder<B, C>, C> C client(B builder, int port) {
+        return builder.region(Region.US_EAST_1).endpointOverride(URI.create("http://127.0.0.1:" + port))
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(KEY, SECRET))).build();
+    }
+
+    private CloudWatchLogsClient logs(int node) {
+        return client(CloudWatchLogsClient.builder(), port(node));
+    }
+
+    private static <T> T retry(Callable<T> call) throws Exception {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            try {
+                return call.call();
+            } catch (SdkException | IOException | AssertionError early) {
+                if (System.nanoTime() > deadline) {
+                    throw early;
+                }
+                Thread.sleep(100);
+            }
+        }
+    }
+
+    /** Sends an event to each of some new streams, all at once. */
+    private List<String> write(int node, String prefix) throws Exception {
+        var names = IntStream.range(0, 20).mapToObj(i -> prefix + i).toList();
+        try (var logs = logs(node); var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var calls = new ArrayList<Callable<Object>>();
+            for (String name : names) {
+                retry(() -> logs.createLogStream(r -> r.logGroupName("g").logStreamName(name)));
+                var event = InputLogEvent.builder().timestamp(System.currentTimeMillis()).message(name).build();
+                calls.add(() -> retry(() -> logs.putLogEvents(r -> r.logGroupName("g").logStreamName(name).logEvents(event)
+                        .overrideConfiguration(o -> o.putHeader("x-gantry-log-offset", "0")))));
+            }
+            for (var result : threads.invokeAll(calls)) {
+                result.get();
+            }
+        }
+        return names;
+    }
+
+    private void createGroup() throws Exception {
+        try (var logs = logs(0)) {
+            retry(() -> logs.createLogGroup(r -> r.logGroupName("g")));
+        }
+    }
+
+    private List<String> read(int node) throws Exception {
+        try (var logs = logs(node)) {
+            return retry(() -> logs.filterLogEvents(r -> r.logGroupName("g"))).events().stream().map(FilteredLogEvent::message).toList();
+        }
+    }
+
+    @Test
+    void eventsOutliveTheNodeThatTookThemAndReachOneThatWasAway() throws Exception {
+        for (int node = 0; node < 3; node++) {
+            start(node, 3, Map.of());
+        }
+        createGroup();
+        var written = new ArrayList<>(write(0, "all-up-"));
+        nodes.remove(2).close();
+        written.addAll(write(0, "one-down-"));
+        nodes.remove(0).close();
+        retry(() -> {
+            start(2, 3, Map.of());
+            return null;
+        });
+        assertThat(read(2)).containsExactlyInAnyOrderElementsOf(written);
+    }
+
+    @Test
+    @Tag("full")
+    void eventsAreKeptInSeaweedFs() throws Exception {
+        int s3Port = port(1);
+        Process weed = startSeaweedFs(s3Port);
+        String url = "http://127.0.0.1:" + s3Port + "/bucket/gantry";
+        try (var s3 = client(S3Client.builder().forcePathStyle(true), s3Port);
+                var store = new S3BlobStore(new S3BlobStore.Config(S3BlobStore.Location.parse(url), "us-east-1", KEY, SECRET))) {
+            retry(() -> s3.createBucket(r -> r.bucket("bucket")));
+            start(0, 1, Map.of("GANTRY_OBJECT_STORE", url, "GANTRY_OBJECT_STORE_ACCESS_KEY", KEY, "GANTRY_OBJECT_STORE_SECRET_KEY", SECRET));
+            createGroup();
+            List<String> written = write(0, "s");
+            assertThat(read(0)).containsExactlyInAnyOrderElementsOf(written);
+            assertThat(directory.resolve("n0/blobs")).doesNotExist();
+            nodes.remove(0).close();
+
+            assertThat(s3.listObjectsV2(r -> r.bucket("bucket")).contents()).isNotEmpty().allMatch(object -> object.key().startsWith("gantry/logs-"));
+            for (String id : store.list("logs-")) {
+                store.delete(id);
+            }
+            assertThat(s3.listObjectsV2(r -> r.bucket("bucket").prefix("gantry/logs-")).contents()).isEmpty();
+        } finally {
+            weed.destroyForcibly().waitFor();
+        }
+    }
+
+    private Process startSeaweedFs(int s3Port) throws IOException {
+        Path data = Files.createDirectories(directory.resolve("weed"));
+        Path identities = Files.writeString(directory.resolve("s3.json"), """
+                {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
+                  "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
+                """.formatted(KEY, SECRET));
+        var command = new ArrayList<>(List.of(TestTools.environment("seaweedfs").resolve("bin/weed").toString(), "server",
+                "-dir=" + data, "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-master.volumeSizeLimitMB=16", "-s3", "-s3.port.iceberg=0", "-s3.config=" + identities));
+        int next = s3Port;
+        for (String part : List.of("s3", "master", "volume", "filer")) {
+            command.add("-" + part + ".port=" + next++);
+            command.add("-" + part + ".port.grpc=" + next++);
+        }
+        return new ProcessBuilder(command).directory(data.toFile()).redirectErrorStream(true).redirectOutput(directory.resolve("weed.log").toFile()).start();
+    }
+}
