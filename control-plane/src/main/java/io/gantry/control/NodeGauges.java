@@ -16,7 +16,7 @@ final class NodeGauges {
 
     private NodeGauges() {}
 
-    static List<Gauge> of(RaftNode raft, Sessions sessions, LiveStore live) {
+    static List<Gauge> of(RaftNode raft, Sessions sessions, LiveStore live, long logQuotaBytes) {
         return List.of(
                 raft(raft, "gantry_raft_term", "Current term.", RaftStats::term),
                 raft(
@@ -63,6 +63,8 @@ final class NodeGauges {
                         "gantry_disk_free_bytes",
                         "What this node may still write to the disk of its data directory.",
                         raft::freeBytes),
+                new Gauge("gantry_log_stored_bytes", "Compressed log events of all accounts.", () -> LogsState.storedBytes(raft.state())),
+                new Gauge("gantry_log_quota_bytes", "The most that log events may take.", () -> logQuotaBytes),
                 new Gauge(
                         "gantry_feature_level",
                         "Feature level of the installation.",
