@@ -56,6 +56,7 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.stream.DataChannels;
 import io.gantry.control.services.ecs.stream.SessionMessenger;
 import io.gantry.control.services.ecs.stream.Streams;
+import io.gantry.control.services.logs.controller.LogMaintenance;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
@@ -133,20 +134,23 @@ public final class ControlPlane implements AutoCloseable {
         var credentials = new RootCredentials(config.rootCredentials());
         NodeStorage storage = NodeStorage.open(config, raft, closing);
         var keys = closing.on(new KeyReplication(raft, config.node(), config.dataDirectory()));
+        var context =
+                new NodeContext(
+                        config.node(),
+                        commands,
+                        raft,
+                        live,
+                        clock,
+                        ids,
+                        random,
+                        new NodeContext.Loops(leaderLoop, patrolLoop, sessionLoop),
+                        Waiting.BLOCKING,
+                        storage.storage(),
+                        keys.keyring());
+        closing.on(new LogMaintenance(context)).start();
         NodeLogic logic =
                 NodeLogic.start(
-                        new NodeContext(
-                                config.node(),
-                                commands,
-                                raft,
-                                live,
-                                clock,
-                                ids,
-                                random,
-                                new NodeContext.Loops(leaderLoop, patrolLoop, sessionLoop),
-                                Waiting.BLOCKING,
-                                storage.storage(),
-                                keys.keyring()),
+                        context,
                         raft.clock(),
                         raft::commonLevel,
                         new Choices(
@@ -163,7 +167,7 @@ public final class ControlPlane implements AutoCloseable {
         Sessions sessions = logic.ecs().sessions();
 
         metrics.state(() -> ClusterState.of(raft.state()));
-        metrics.gauges(NodeGauges.of(raft, sessions, live));
+        metrics.gauges(NodeGauges.of(raft, sessions, live, config.storage().logQuotaBytes()));
         Authentication authentication = authentication(config, raft, clock);
         AuditLog audit =
                 closing.on(

@@ -6,6 +6,7 @@ import io.gantry.control.kernel.raft.RaftStats;
 import io.gantry.control.kernel.raft.SnapshotStats;
 import io.gantry.control.metrics.Metrics.Gauge;
 import io.gantry.control.services.ecs.agent.Sessions;
+import io.gantry.control.services.logs.core.LogsState;
 import java.util.List;
 import java.util.function.Function;
 
@@ -63,8 +64,14 @@ final class NodeGauges {
                         "gantry_disk_free_bytes",
                         "What this node may still write to the disk of its data directory.",
                         raft::freeBytes),
-                new Gauge("gantry_log_stored_bytes", "Compressed log events of all accounts.", () -> LogsState.storedBytes(raft.state())),
-                new Gauge("gantry_log_quota_bytes", "The most that log events may take.", () -> logQuotaBytes),
+                new Gauge(
+                        "gantry_log_stored_bytes",
+                        "Compressed log events of all accounts.",
+                        () -> LogsState.storedBytes(raft.state())),
+                new Gauge(
+                        "gantry_log_quota_bytes",
+                        "The most that log events may take.",
+                        () -> logQuotaBytes),
                 new Gauge(
                         "gantry_feature_level",
                         "Feature level of the installation.",

@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.config.Settings;
+import io.gantry.common.net.TestPorts;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.aws.blob.S3BlobStore;
@@ -55,17 +56,26 @@ class LogStorageTest {
 
     private void start(int node, int size, Map<String, String> more) throws IOException {
         Path data = Files.createDirectories(directory.resolve("n" + node));
-        Files.writeString(data.resolve("root-credentials"), "aws_access_key_id = " + KEY + "\naws_secret_access_key = " + SECRET + "\n");
+        Files.writeString(
+                data.resolve("root-credentials"),
+                "aws_access_key_id = " + KEY + "\naws_secret_access_key = " + SECRET + "\n");
         var settings = new HashMap<>(more);
         settings.put("GANTRY_NODE_ID", "n" + node);
         settings.put("GANTRY_DATA_DIR", data.toString());
-        settings.put("GANTRY_PEERS", IntStream.range(0, size).mapToObj(i -> "n" + i + "=127.0.0.1:" + port(i)).collect(Collectors.joining(",")));
+        settings.put(
+                "GANTRY_PEERS",
+                IntStream.range(0, size)
+                        .mapToObj(i -> "n" + i + "=127.0.0.1:" + port(i))
+                        .collect(Collectors.joining(",")));
         nodes.put(node, ControlPlane.start(ControlPlaneConfig.from(Settings.of(null, settings))));
     }
 
     private static <B extends AwsClientBuilder<B, C>, C> C client(B builder, int port) {
-        return builder.region(Region.US_EAST_1).endpointOverride(URI.create("http://127.0.0.1:" + port))
-                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(KEY, SECRET))).build();
+        return builder.region(Region.US_EAST_1)
+                .endpointOverride(URI.create("http://127.0.0.1:" + port))
+                .credentialsProvider(
+                        StaticCredentialsProvider.create(AwsBasicCredentials.create(KEY, SECRET)))
+                .build();
     }
 
     private CloudWatchLogsClient logs(int node) {
@@ -89,13 +99,30 @@ class LogStorageTest {
     /** Sends an event to each of some new streams, all at once. */
     private List<String> write(int node, String prefix) throws Exception {
         var names = IntStream.range(0, 20).mapToObj(i -> prefix + i).toList();
-        try (var logs = logs(node); var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var logs = logs(node);
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var calls = new ArrayList<Callable<Object>>();
             for (String name : names) {
                 retry(() -> logs.createLogStream(r -> r.logGroupName("g").logStreamName(name)));
-                var event = InputLogEvent.builder().timestamp(System.currentTimeMillis()).message(name).build();
-                calls.add(() -> retry(() -> logs.putLogEvents(r -> r.logGroupName("g").logStreamName(name).logEvents(event)
-                        .overrideConfiguration(o -> o.putHeader("x-gantry-log-offset", "0")))));
+                var event =
+                        InputLogEvent.builder()
+                                .timestamp(System.currentTimeMillis())
+                                .message(name)
+                                .build();
+                calls.add(
+                        () ->
+                                retry(
+                                        () ->
+                                                logs.putLogEvents(
+                                                        r ->
+                                                                r.logGroupName("g")
+                                                                        .logStreamName(name)
+                                                                        .logEvents(event)
+                                                                        .overrideConfiguration(
+                                                                                o ->
+                                                                                        o.putHeader(
+                                                                                                "x-gantry-log-offset",
+                                                                                                "0")))));
             }
             for (var result : threads.invokeAll(calls)) {
                 result.get();
@@ -112,7 +139,9 @@ class LogStorageTest {
 
     private List<String> read(int node) throws Exception {
         try (var logs = logs(node)) {
-            return retry(() -> logs.filterLogEvents(r -> r.logGroupName("g"))).events().stream().map(FilteredLogEvent::message).toList();
+            return retry(() -> logs.filterLogEvents(r -> r.logGroupName("g"))).events().stream()
+                    .map(FilteredLogEvent::message)
+                    .toList();
         }
     }
 
@@ -126,10 +155,11 @@ class LogStorageTest {
         nodes.remove(2).close();
         written.addAll(write(0, "one-down-"));
         nodes.remove(0).close();
-        retry(() -> {
-            start(2, 3, Map.of());
-            return null;
-        });
+        retry(
+                () -> {
+                    start(2, 3, Map.of());
+                    return null;
+                });
         assertThat(read(2)).containsExactlyInAnyOrderElementsOf(written);
     }
 
@@ -140,20 +170,38 @@ class LogStorageTest {
         Process weed = startSeaweedFs(s3Port);
         String url = "http://127.0.0.1:" + s3Port + "/bucket/gantry";
         try (var s3 = client(S3Client.builder().forcePathStyle(true), s3Port);
-                var store = new S3BlobStore(new S3BlobStore.Config(S3BlobStore.Location.parse(url), "us-east-1", KEY, SECRET))) {
+                var store =
+                        new S3BlobStore(
+                                new S3BlobStore.Config(
+                                        S3BlobStore.Location.parse(url),
+                                        "us-east-1",
+                                        KEY,
+                                        SECRET))) {
             retry(() -> s3.createBucket(r -> r.bucket("bucket")));
-            start(0, 1, Map.of("GANTRY_OBJECT_STORE", url, "GANTRY_OBJECT_STORE_ACCESS_KEY", KEY, "GANTRY_OBJECT_STORE_SECRET_KEY", SECRET));
+            start(
+                    0,
+                    1,
+                    Map.of(
+                            "GANTRY_OBJECT_STORE",
+                            url,
+                            "GANTRY_OBJECT_STORE_ACCESS_KEY",
+                            KEY,
+                            "GANTRY_OBJECT_STORE_SECRET_KEY",
+                            SECRET));
             createGroup();
             List<String> written = write(0, "s");
             assertThat(read(0)).containsExactlyInAnyOrderElementsOf(written);
             assertThat(directory.resolve("n0/blobs")).doesNotExist();
             nodes.remove(0).close();
 
-            assertThat(s3.listObjectsV2(r -> r.bucket("bucket")).contents()).isNotEmpty().allMatch(object -> object.key().startsWith("gantry/logs-"));
+            assertThat(s3.listObjectsV2(r -> r.bucket("bucket")).contents())
+                    .isNotEmpty()
+                    .allMatch(object -> object.key().startsWith("gantry/logs-"));
             for (String id : store.list("logs-")) {
                 store.delete(id);
             }
-            assertThat(s3.listObjectsV2(r -> r.bucket("bucket").prefix("gantry/logs-")).contents()).isEmpty();
+            assertThat(s3.listObjectsV2(r -> r.bucket("bucket").prefix("gantry/logs-")).contents())
+                    .isEmpty();
         } finally {
             weed.destroyForcibly().waitFor();
         }
@@ -161,17 +209,36 @@ class LogStorageTest {
 
     private Process startSeaweedFs(int s3Port) throws IOException {
         Path data = Files.createDirectories(directory.resolve("weed"));
-        Path identities = Files.writeString(directory.resolve("s3.json"), """
+        Path identities =
+                Files.writeString(
+                        directory.resolve("s3.json"),
+                        """
                 {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
                   "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
-                """.formatted(KEY, SECRET));
-        var command = new ArrayList<>(List.of(TestTools.environment("seaweedfs").resolve("bin/weed").toString(), "server",
-                "-dir=" + data, "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-master.volumeSizeLimitMB=16", "-s3", "-s3.port.iceberg=0", "-s3.config=" + identities));
+                """
+                                .formatted(KEY, SECRET));
+        var command =
+                new ArrayList<>(
+                        List.of(
+                                TestTools.environment("seaweedfs").resolve("bin/weed").toString(),
+                                "server",
+                                "-dir=" + data,
+                                "-ip=127.0.0.1",
+                                "-ip.bind=127.0.0.1",
+                                "-master.telemetry=false",
+                                "-master.volumeSizeLimitMB=16",
+                                "-s3",
+                                "-s3.port.iceberg=0",
+                                "-s3.config=" + identities));
         int next = s3Port;
         for (String part : List.of("s3", "master", "volume", "filer")) {
             command.add("-" + part + ".port=" + next++);
             command.add("-" + part + ".port.grpc=" + next++);
         }
-        return new ProcessBuilder(command).directory(data.toFile()).redirectErrorStream(true).redirectOutput(directory.resolve("weed.log").toFile()).start();
+        return new ProcessBuilder(command)
+                .directory(data.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("weed.log").toFile())
+                .start();
     }
 }

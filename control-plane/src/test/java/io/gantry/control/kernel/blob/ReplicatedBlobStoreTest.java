@@ -24,7 +24,9 @@ class ReplicatedBlobStoreTest {
     private record FakePeer(boolean up) implements ReplicatedBlobStore.Peer {
         @Override
         public CompletableFuture<?> replicate(String id) {
-            return up ? CompletableFuture.completedFuture(id) : CompletableFuture.failedFuture(new IOException("down"));
+            return up
+                    ? CompletableFuture.completedFuture(id)
+                    : CompletableFuture.failedFuture(new IOException("down"));
         }
 
         @Override
@@ -37,9 +39,11 @@ class ReplicatedBlobStoreTest {
     }
 
     private ReplicatedBlobStore store(int up, int down, long minFreeBytes) throws IOException {
-        List<ReplicatedBlobStore.Peer> peers = new ArrayList<>(Collections.nCopies(down, new FakePeer(false)));
+        List<ReplicatedBlobStore.Peer> peers =
+                new ArrayList<>(Collections.nCopies(down, new FakePeer(false)));
         peers.addAll(Collections.nCopies(up, new FakePeer(true)));
-        return new ReplicatedBlobStore(new DirectoryBlobStore(directory, minFreeBytes), () -> peers);
+        return new ReplicatedBlobStore(
+                new DirectoryBlobStore(directory, minFreeBytes), () -> peers);
     }
 
     @ParameterizedTest
@@ -67,7 +71,9 @@ class ReplicatedBlobStoreTest {
     @Test
     void aFullDiskRejectsWritesButNotReads() throws IOException {
         var store = store(2, 0, Long.MAX_VALUE);
-        assertThatIOException().isThrownBy(() -> store.put("a", CONTENT)).withMessageContaining("disk space");
+        assertThatIOException()
+                .isThrownBy(() -> store.put("a", CONTENT))
+                .withMessageContaining("disk space");
         assertThat(store.read("a", 0, CONTENT.length)).isEqualTo(CONTENT);
     }
 

@@ -6,7 +6,10 @@ import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.logs.core.LogsState;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteMetricFilterRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteMetricFilterResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeMetricFiltersRequest;
@@ -65,7 +68,8 @@ public final class MetricFilters {
         Map<String, String> dimensions = request.metricTransformations().getFirst().dimensions();
         List<String> system = request.emitSystemFieldDimensions();
         if (dimensions.size() + system.size() > MAX_DIMENSIONS
-                || Stream.of(dimensions.keySet(), dimensions.values(), system).flatMap(Collection::stream)
+                || Stream.of(dimensions.keySet(), dimensions.values(), system)
+                        .flatMap(Collection::stream)
                         .anyMatch(text -> text == null || text.length() > MAX_DIMENSION_LENGTH)) {
             throw LogRequests.invalid("A metric can have 3 dimensions of at most 255 characters.");
         }
