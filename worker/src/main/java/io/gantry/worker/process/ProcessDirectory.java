@@ -100,7 +100,7 @@ record ProcessDirectory(Path path) {
                                         SUPERVISOR,
                                         "gantry",
                                         path.toString()),
-                                spec.command().stream())
+                                spec.inNamespace(spec.command()))
                         .toList();
         ProcessBuilder builder =
                 new ProcessBuilder(command)

@@ -1,5 +1,6 @@
 package io.gantry.worker.process;
 
+import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsContainer.PortMapping;
 import io.gantry.common.acs.AcsJson;
@@ -44,7 +45,7 @@ final class ProcessPlanner {
         }
     }
 
-    ProcessSpec plan(AcsTask task, AcsContainer container, Collection<PortBinding> taken)
+    ProcessSpec plan(AcsTask task, AcsContainer container, Collection<PortBinding> taken, List<String> namespace)
             throws RefusedException, IOException {
         refuseWhatNeedsAnEngine(task, container);
         List<String> command = new ArrayList<>(container.entryPoint());
@@ -52,7 +53,7 @@ final class ProcessPlanner {
         if (command.isEmpty()) {
             throw new RefusedException("a container of the image host needs a command");
         }
-        List<PortBinding> bindings = bindings(container.portMappings(), taken);
+        List<PortBinding> bindings = TaskNetworks.isAwsvpc(task) ? ownPorts(container) : bindings(container.portMappings(), taken);
         JsonNode config = dockerConfig(container, true);
         JsonNode signal = config.path("StopSignal");
         JsonNode directory = config.path("WorkingDir");
@@ -60,10 +61,10 @@ final class ProcessPlanner {
                 new ContainerKey(task.arn(), container.name()),
                 ContainerNames.container(task, container.name()),
                 command,
-                environment(task, container, bindings),
+                environment(task, container, bindings, namespace.isEmpty() ? LOOPBACK : TaskNetworks.ENDPOINT_ADDRESS),
                 directory.isString() ? directory.asString() : null,
                 signal.isString() ? signal.asString().replaceFirst("^SIG", "") : "TERM",
-                bindings);
+                TaskNetworks.isAwsvpc(task) ? List.of() : bindings, namespace);
     }
 
     private static void refuseWhatNeedsAnEngine(AcsTask task, AcsContainer container)
@@ -125,7 +126,7 @@ final class ProcessPlanner {
     }
 
     private Map<String, String> environment(
-            AcsTask task, AcsContainer container, List<PortBinding> bindings) {
+            AcsTask task, AcsContainer container, List<PortBinding> bindings, String workerAddress) {
         Map<String, String> environment = new TreeMap<>();
         environment.put("PATH", path());
         for (PortBinding binding : bindings) {
@@ -136,7 +137,7 @@ final class ProcessPlanner {
             }
         }
         environment.putAll(
-                injected.of(new ContainerKey(task.arn(), container.name()), task, LOOPBACK));
+                injected.of(new ContainerKey(task.arn(), container.name()), task, workerAddress));
         environment.putAll(container.environment());
         return environment;
     }
@@ -144,6 +145,14 @@ final class ProcessPlanner {
     private static String path() {
         String own = System.getenv("PATH");
         return own == null ? "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" : own;
+    }
+
+    /** In network mode awsvpc a process listens on its container ports, and none is mapped. */
+    private static List<PortBinding> ownPorts(AcsContainer container) {
+        return container.portMappings().stream()
+                .map(mapping -> orZero(mapping.containerPort()))
+                .map(port -> new PortBinding("0.0.0.0", port, port, "tcp"))
+                .toList();
     }
 
     private static List<PortBinding> bindings(

@@ -1,5 +1,7 @@
 package io.gantry.worker.process;
 
+import io.gantry.common.acs.AcsTask;
+import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.AgentAction;
@@ -49,6 +51,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     private final Path directory;
     private final ContainerNeeds needs;
+    private final TaskNetworks networks;
     private final Consumer<AgentEvent> events;
     private final StageWork work;
     private final ProcessPlanner planner;
@@ -60,7 +63,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     /** Looks nothing up for its containers. */
     public ProcessRuntime(
             Path directory, InjectedEnvironment injected, Consumer<AgentEvent> events) {
-        this(directory, injected, ContainerNeeds.NONE, events);
+        this(directory, injected, ContainerNeeds.NONE, TaskNetworks.DISABLED, events);
     }
 
     /**
@@ -73,9 +76,11 @@ public final class ProcessRuntime implements ContainerRuntime {
             Path directory,
             InjectedEnvironment injected,
             ContainerNeeds needs,
+ TaskNetworks networks,
             Consumer<AgentEvent> events) {
         this.directory = directory.toAbsolutePath();
         this.needs = needs;
+        this.networks = networks;
         this.events = events;
         work = new StageWork(events);
         planner = new ProcessPlanner(injected);
@@ -171,10 +176,17 @@ public final class ProcessRuntime implements ContainerRuntime {
         work.begin(
                 order.key(),
                 Stage.CREATE,
-                () -> createNow(order, needs.complete(order.task(), order.container())));
+                () -> createNow(order, needs.complete(order.task(), order.container()), namespace(order.task())));
     }
 
-    private synchronized void createNow(AgentAction.Create order, AcsContainer container)
+    /** With emulated awsvpc, as in the other modes, a process uses the machine's network. */
+    private List<String> namespace(AcsTask task) throws IOException, InterruptedException {
+        return TaskNetworks.isAwsvpc(task) && networks.await(task).enforced()
+                ? networks.createNamespace(task)
+                : List.of();
+    }
+
+    private synchronized void createNow(AgentAction.Create order, AcsContainer container, List<String> namespace)
             throws IOException {
         ProcessDirectory place =
                 new ProcessDirectory(
@@ -183,7 +195,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         try {
             List<PortBinding> taken =
                     planned.values().stream().flatMap(spec -> spec.bindings().stream()).toList();
-            ProcessSpec spec = planner.plan(order.task(), container, taken);
+            ProcessSpec spec = planner.plan(order.task(), container, taken, namespace);
             place.create(spec);
             Long lease = order.task().leaseMillis();
             if (lease != null) {

@@ -1,5 +1,6 @@
 package io.gantry.worker.process;
 
+import java.util.stream.Stream;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.PortBinding;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param workingDirectory null for one of its own
  * @param stopSignal without SIG
+ * @param namespace the prefix that runs a command in the task's network namespace; empty for none
  */
 record ProcessSpec(
         ContainerKey key,
@@ -19,10 +21,16 @@ record ProcessSpec(
         Map<String, String> environment,
         @Nullable String workingDirectory,
         String stopSignal,
-        List<PortBinding> bindings) {
+        List<PortBinding> bindings, List<String> namespace) {
     ProcessSpec {
         command = List.copyOf(command);
         environment = Map.copyOf(environment);
         bindings = List.copyOf(bindings);
+        namespace = List.copyOf(namespace);
+    }
+
+    /** The command line that runs {@code program} in the task's network. */
+    Stream<String> inNamespace(List<String> program) {
+        return Stream.concat(namespace.stream(), program.stream());
     }
 }
