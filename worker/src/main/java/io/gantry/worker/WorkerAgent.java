@@ -1,5 +1,8 @@
 package io.gantry.worker;
 
+import io.gantry.worker.network.NetworkSettings;
+import io.gantry.worker.network.VpcNetworks;
+import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.common.acs.AcsMessage.GantryLeaseMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.time.Clock;
@@ -80,6 +83,7 @@ public final class WorkerAgent implements AutoCloseable {
     private final @Nullable EndpointServer endpoints;
     private volatile @Nullable ContainerRuntime runtime;
     private @Nullable StreamService streams;
+    private @Nullable VpcNetworks networks;
 
     private WorkerAgent(WorkerConfig config) {
         this.config = config;
@@ -132,7 +136,14 @@ public final class WorkerAgent implements AutoCloseable {
         return current == null ? null : current.statistics(key);
     }
 
+    private @Nullable VpcNetworks vpcNetworks() {
+        return config.network().mode() == NetworkSettings.Mode.DISABLED
+                ? null
+                : new VpcNetworks(config.network(), config.dataDirectory().resolve("network"), () -> endpoints == null ? 0 : endpoints.port());
+    }
+
     private void begin() {
+        networks = vpcNetworks();
         InjectedEnvironment injected =
                 endpoints == null ? InjectedEnvironment.NONE : endpoints::environment;
         ContainerRuntime containers =
@@ -173,6 +184,9 @@ public final class WorkerAgent implements AutoCloseable {
                         task -> tasks.state().tasks().get(task));
         streams = carrier;
         tasks.streamTo(carrier::begin);
+        if (networks != null) {
+            tasks.sendNetworksTo(networks::update);
+        }
         logic.set(tasks);
         tasks.begin(adopt(containers));
         new Tidying(tasks::state, containers, config.images().cleanup().interval(), loop).begin();
@@ -213,6 +227,7 @@ public final class WorkerAgent implements AutoCloseable {
                         new OwnInstallation(
                                 config.endpoints(), accessKey(), this::containerInstanceArn),
                         credentials::get);
+        TaskNetworks vpcs = networks == null ? TaskNetworks.DISABLED : networks;
         boolean engine =
                 switch (config.engine()) {
                     case DOCKER -> true;
@@ -225,12 +240,12 @@ public final class WorkerAgent implements AutoCloseable {
                                 journal.identity().agentId(),
                                 config.cluster(),
                                 config.pullBehavior(),
-                                config.images()),
+                                config.images(), vpcs),
                         injected,
                         needs,
                         events)
                 : new ProcessRuntime(
-                        config.dataDirectory().resolve("processes"), injected, needs, events);
+                        config.dataDirectory().resolve("processes"), injected, needs, vpcs, events);
     }
 
     private Supplier<AccessKey> accessKey() {
@@ -254,6 +269,10 @@ public final class WorkerAgent implements AutoCloseable {
         if (endpoints != null) {
             capabilities.add("com.amazonaws.ecs.capability.task-iam-role");
             capabilities.add("com.amazonaws.ecs.capability.task-iam-role-network-host");
+        }
+        if (networks != null) {
+            attributes.putAll(networks.attributes());
+            capabilities.add("ecs.capability.task-eni");
         }
         return new SessionSettings(
                 config.endpoints(),
@@ -297,6 +316,9 @@ public final class WorkerAgent implements AutoCloseable {
     public void close() {
         finishWork();
         loop.close();
+        if (networks != null) {
+ networks.close();
+}
         if (streams != null) {
             streams.close();
         }

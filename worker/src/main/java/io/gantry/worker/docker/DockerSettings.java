@@ -16,12 +16,7 @@ public record DockerSettings(
         ImageSettings images,
         TaskNetworks networks) {
 
-    public DockerSettings(
-            String agentId, String cluster, PullBehavior pullBehavior, ImageSettings images) {
-        this(agentId, cluster, pullBehavior, images, TaskNetworks.DISABLED);
-    }
-
     public DockerSettings(String agentId, String cluster, PullBehavior pullBehavior) {
-        this(agentId, cluster, pullBehavior, ImageSettings.usual());
+        this(agentId, cluster, pullBehavior, ImageSettings.usual(), TaskNetworks.DISABLED);
     }
 }

@@ -68,7 +68,7 @@ final class ProcessSecrets {
                 environment,
                 spec.workingDirectory(),
                 spec.stopSignal(),
-                spec.bindings());
+                spec.bindings(), spec.namespace());
     }
 
     /** The secrets that a running process was started with, read from its environment. */
