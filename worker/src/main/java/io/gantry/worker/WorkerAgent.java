@@ -1,8 +1,5 @@
 package io.gantry.worker;
 
-import io.gantry.worker.network.NetworkSettings;
-import io.gantry.worker.network.VpcNetworks;
-import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.common.acs.AcsMessage.GantryLeaseMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.time.Clock;
@@ -27,10 +24,13 @@ import io.gantry.worker.logs.LogCredentials;
 import io.gantry.worker.logs.LogsClient;
 import io.gantry.worker.lookup.Lookups;
 import io.gantry.worker.lookup.OwnInstallation;
+import io.gantry.worker.network.NetworkSettings;
+import io.gantry.worker.network.VpcNetworks;
 import io.gantry.worker.process.ProcessRuntime;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ContainerRuntime;
 import io.gantry.worker.runtime.InjectedEnvironment;
+import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.worker.session.AccessKey;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.KeySigner;
@@ -139,7 +139,10 @@ public final class WorkerAgent implements AutoCloseable {
     private @Nullable VpcNetworks vpcNetworks() {
         return config.network().mode() == NetworkSettings.Mode.DISABLED
                 ? null
-                : new VpcNetworks(config.network(), config.dataDirectory().resolve("network"), () -> endpoints == null ? 0 : endpoints.port());
+                : new VpcNetworks(
+                        config.network(),
+                        config.dataDirectory().resolve("network"),
+                        () -> endpoints == null ? 0 : endpoints.port());
     }
 
     private void begin() {
@@ -240,7 +243,8 @@ public final class WorkerAgent implements AutoCloseable {
                                 journal.identity().agentId(),
                                 config.cluster(),
                                 config.pullBehavior(),
-                                config.images(), vpcs),
+                                config.images(),
+                                vpcs),
                         injected,
                         needs,
                         events)
@@ -317,8 +321,8 @@ public final class WorkerAgent implements AutoCloseable {
         finishWork();
         loop.close();
         if (networks != null) {
- networks.close();
-}
+            networks.close();
+        }
         if (streams != null) {
             streams.close();
         }

@@ -1,6 +1,5 @@
 package io.gantry.worker.process;
 
-import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsContainer.PortMapping;
 import io.gantry.common.acs.AcsJson;
@@ -10,6 +9,7 @@ import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.PortBinding;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.InjectedEnvironment;
+import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.ArrayList;
@@ -45,7 +45,11 @@ final class ProcessPlanner {
         }
     }
 
-    ProcessSpec plan(AcsTask task, AcsContainer container, Collection<PortBinding> taken, List<String> namespace)
+    ProcessSpec plan(
+            AcsTask task,
+            AcsContainer container,
+            Collection<PortBinding> taken,
+            List<String> namespace)
             throws RefusedException, IOException {
         refuseWhatNeedsAnEngine(task, container);
         List<String> command = new ArrayList<>(container.entryPoint());
@@ -53,7 +57,10 @@ final class ProcessPlanner {
         if (command.isEmpty()) {
             throw new RefusedException("a container of the image host needs a command");
         }
-        List<PortBinding> bindings = TaskNetworks.isAwsvpc(task) ? ownPorts(container) : bindings(container.portMappings(), taken);
+        List<PortBinding> bindings =
+                TaskNetworks.isAwsvpc(task)
+                        ? ownPorts(container)
+                        : bindings(container.portMappings(), taken);
         JsonNode config = dockerConfig(container, true);
         JsonNode signal = config.path("StopSignal");
         JsonNode directory = config.path("WorkingDir");
@@ -61,10 +68,15 @@ final class ProcessPlanner {
                 new ContainerKey(task.arn(), container.name()),
                 ContainerNames.container(task, container.name()),
                 command,
-                environment(task, container, bindings, namespace.isEmpty() ? LOOPBACK : TaskNetworks.ENDPOINT_ADDRESS),
+                environment(
+                        task,
+                        container,
+                        bindings,
+                        namespace.isEmpty() ? LOOPBACK : TaskNetworks.ENDPOINT_ADDRESS),
                 directory.isString() ? directory.asString() : null,
                 signal.isString() ? signal.asString().replaceFirst("^SIG", "") : "TERM",
-                TaskNetworks.isAwsvpc(task) ? List.of() : bindings, namespace);
+                TaskNetworks.isAwsvpc(task) ? List.of() : bindings,
+                namespace);
     }
 
     private static void refuseWhatNeedsAnEngine(AcsTask task, AcsContainer container)
@@ -126,7 +138,10 @@ final class ProcessPlanner {
     }
 
     private Map<String, String> environment(
-            AcsTask task, AcsContainer container, List<PortBinding> bindings, String workerAddress) {
+            AcsTask task,
+            AcsContainer container,
+            List<PortBinding> bindings,
+            String workerAddress) {
         Map<String, String> environment = new TreeMap<>();
         environment.put("PATH", path());
         for (PortBinding binding : bindings) {

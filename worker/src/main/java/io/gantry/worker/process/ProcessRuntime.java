@@ -1,8 +1,7 @@
 package io.gantry.worker.process;
 
-import io.gantry.common.acs.AcsTask;
-import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.common.acs.AcsContainer;
+import io.gantry.common.acs.AcsTask;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
@@ -21,6 +20,7 @@ import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.ContainerUsage;
 import io.gantry.worker.runtime.InjectedEnvironment;
 import io.gantry.worker.runtime.StageWork;
+import io.gantry.worker.runtime.TaskNetworks;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -76,7 +76,7 @@ public final class ProcessRuntime implements ContainerRuntime {
             Path directory,
             InjectedEnvironment injected,
             ContainerNeeds needs,
- TaskNetworks networks,
+            TaskNetworks networks,
             Consumer<AgentEvent> events) {
         this.directory = directory.toAbsolutePath();
         this.needs = needs;
@@ -176,7 +176,11 @@ public final class ProcessRuntime implements ContainerRuntime {
         work.begin(
                 order.key(),
                 Stage.CREATE,
-                () -> createNow(order, needs.complete(order.task(), order.container()), namespace(order.task())));
+                () ->
+                        createNow(
+                                order,
+                                needs.complete(order.task(), order.container()),
+                                namespace(order.task())));
     }
 
     /** With emulated awsvpc, as in the other modes, a process uses the machine's network. */
@@ -186,7 +190,8 @@ public final class ProcessRuntime implements ContainerRuntime {
                 : List.of();
     }
 
-    private synchronized void createNow(AgentAction.Create order, AcsContainer container, List<String> namespace)
+    private synchronized void createNow(
+            AgentAction.Create order, AcsContainer container, List<String> namespace)
             throws IOException {
         ProcessDirectory place =
                 new ProcessDirectory(

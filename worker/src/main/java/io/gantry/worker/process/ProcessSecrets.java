@@ -68,7 +68,8 @@ final class ProcessSecrets {
                 environment,
                 spec.workingDirectory(),
                 spec.stopSignal(),
-                spec.bindings(), spec.namespace());
+                spec.bindings(),
+                spec.namespace());
     }
 
     /** The secrets that a running process was started with, read from its environment. */

@@ -1,10 +1,10 @@
 package io.gantry.worker.process;
 
-import java.util.stream.Stream;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.PortBinding;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,8 @@ record ProcessSpec(
         Map<String, String> environment,
         @Nullable String workingDirectory,
         String stopSignal,
-        List<PortBinding> bindings, List<String> namespace) {
+        List<PortBinding> bindings,
+        List<String> namespace) {
     ProcessSpec {
         command = List.copyOf(command);
         environment = Map.copyOf(environment);

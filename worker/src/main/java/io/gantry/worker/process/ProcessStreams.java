@@ -164,7 +164,9 @@ final class ProcessStreams implements ContainerStreams {
         String chosen = spec.workingDirectory();
         Path work = chosen == null ? place.path().resolve("work") : Path.of(chosen);
         ProcessBuilder builder =
-                new ProcessBuilder(Stream.concat(Stream.of("setsid"), spec.inNamespace(command)).toList())
+                new ProcessBuilder(
+                                Stream.concat(Stream.of("setsid"), spec.inNamespace(command))
+                                        .toList())
                         .directory(work.toFile());
         builder.environment().clear();
         if (ask.tty()) {

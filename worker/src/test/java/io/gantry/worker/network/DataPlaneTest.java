@@ -26,14 +26,17 @@ import org.junit.jupiter.api.TestMethodOrder;
 class DataPlaneTest {
     private static final Rule ALL = new Rule(-1, -1, -1, "0.0.0.0/0", null);
     private static final Group WEB =
-            new Group("web", List.of(
-                    new Rule(6, 79, 81, null, "client"),
-                    new Rule(1, 8, -1, null, "client"),
-                    new Rule(1, 3, 4, "10.0.0.0/8", null),
-                    new Rule(50, -1, -1, "10.0.0.0/8", null),
-                    new Rule(6, 80, 80, "::/0", null),
-                    new Rule(6, 80, 80, null, "without-members"),
-                    new Rule(6, 80, 80, "192.0.2.100/32", null)), List.of(ALL));
+            new Group(
+                    "web",
+                    List.of(
+                            new Rule(6, 79, 81, null, "client"),
+                            new Rule(1, 8, -1, null, "client"),
+                            new Rule(1, 3, 4, "10.0.0.0/8", null),
+                            new Rule(50, -1, -1, "10.0.0.0/8", null),
+                            new Rule(6, 80, 80, "::/0", null),
+                            new Rule(6, 80, 80, null, "without-members"),
+                            new Rule(6, 80, 80, "192.0.2.100/32", null)),
+                    List.of(ALL));
     private static final List<Group> GROUPS =
             List.of(
                     new Group("client", List.of(), List.of(ALL)),
@@ -51,7 +54,8 @@ class DataPlaneTest {
                     ANY);
     private static final VpcNetwork A = vpc(101, TASKS, GROUPS);
     private static final VpcNetwork B =
-            vpc(102,
+            vpc(
+                    102,
                     List.of(
                             eni("b-client", W1, "10.0.1.10", null, true, "client"),
                             eni("b-web", W2, "10.0.1.12", null, true, "open")),
@@ -59,12 +63,27 @@ class DataPlaneTest {
 
     private static Testbed bed;
 
-    private static Interface eni(String task, String worker, String address, String publicIp, boolean egress, String... groups) {
-        return new Interface("eni-" + task, task, worker, address, "10.0.1.0/24", publicIp, egress, List.of(groups));
+    private static Interface eni(
+            String task,
+            String worker,
+            String address,
+            String publicIp,
+            boolean egress,
+            String... groups) {
+        return new Interface(
+                "eni-" + task,
+                task,
+                worker,
+                address,
+                "10.0.1.0/24",
+                publicIp,
+                egress,
+                List.of(groups));
     }
 
     private static VpcNetwork vpc(int vni, List<Interface> interfaces, List<Group> groups) {
-        return new VpcNetwork("vpc-" + vni, vni, List.of("10.0.0.0/16"), List.copyOf(interfaces), groups);
+        return new VpcNetwork(
+                "vpc-" + vni, vni, List.of("10.0.0.0/16"), List.copyOf(interfaces), groups);
     }
 
     @BeforeAll
@@ -135,11 +154,13 @@ class DataPlaneTest {
         // UDP is not retransmitted, so one lost packet fails the test.
         Process client = bed.connect("client", "udp:10.0.1.17:5432", 10);
         assertThat(Testbed.ask(client)).isEqualTo("any 10.0.1.10");
-        var restart = new FutureTask<Void>(() -> {
-            bed.restartWorkers();
-            bed.apply(A, B);
-            return null;
-        });
+        var restart =
+                new FutureTask<Void>(
+                        () -> {
+                            bed.restartWorkers();
+                            bed.apply(A, B);
+                            return null;
+                        });
         Thread.ofPlatform().start(restart);
         while (!restart.isDone()) {
             assertThat(Testbed.ask(client)).isEqualTo("any 10.0.1.10");

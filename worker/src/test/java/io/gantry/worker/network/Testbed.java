@@ -1,5 +1,7 @@
 package io.gantry.worker.network;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
 import java.io.IOException;
@@ -7,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Three hosts and a client machine on one LAN, all network namespaces without a link to this
@@ -63,9 +64,18 @@ final class Testbed implements AutoCloseable {
         namespace("lan").batch("ip", List.of("link add br0 up type bridge"));
         for (int number : List.of(1, 2, 3, 100)) {
             Shell host = namespace("h" + number);
-            shell("lan").batch("ip", List.of(
-                    "link add p%d up master br0 type veth peer name eth0 netns %sh%d".formatted(number, prefix, number)));
-            host.batch("ip", List.of("addr add 192.0.2." + number + "/24 dev eth0", "link set eth0 up", "link set lo up"));
+            shell("lan")
+                    .batch(
+                            "ip",
+                            List.of(
+                                    "link add p%d up master br0 type veth peer name eth0 netns %sh%d"
+                                            .formatted(number, prefix, number)));
+            host.batch(
+                    "ip",
+                    List.of(
+                            "addr add 192.0.2." + number + "/24 dev eth0",
+                            "link set eth0 up",
+                            "link set lo up"));
             // As on a host with Docker.
             host.run("", "iptables", "-P", "FORWARD", "DROP");
         }
@@ -86,22 +96,40 @@ final class Testbed implements AutoCloseable {
     void restartWorkers() {
         for (String worker : List.of(W1, W1B, W2, W3)) {
             Tunnel tunnel = Tunnel.parse(worker);
-            workers.put(worker, new DataPlane(shell("h" + tunnel.address().substring(8)), tunnel, 1450));
+            workers.put(
+                    worker,
+                    new DataPlane(shell("h" + tunnel.address().substring(8)), tunnel, 1450));
         }
     }
 
     /** Sends each worker the VPCs in which it has tasks, and starts a server in each new task. */
     void apply(VpcNetwork... vpcs) throws IOException {
         for (var worker : workers.entrySet()) {
-            List<VpcNetwork> own = List.of(vpcs).stream()
-                    .filter(vpc -> vpc.interfaces().stream().anyMatch(eni -> eni.tunnel().equals(worker.getKey())))
-                    .toList();
-            assertThat(worker.getValue().reconcile(own, new HostRules.Services(ENDPOINT_PORT, "192.0.2.100"))).isEmpty();
+            List<VpcNetwork> own =
+                    List.of(vpcs).stream()
+                            .filter(
+                                    vpc ->
+                                            vpc.interfaces().stream()
+                                                    .anyMatch(
+                                                            eni ->
+                                                                    eni.tunnel()
+                                                                            .equals(
+                                                                                    worker
+                                                                                            .getKey())))
+                            .toList();
+            assertThat(
+                            worker.getValue()
+                                    .reconcile(
+                                            own,
+                                            new HostRules.Services(ENDPOINT_PORT, "192.0.2.100")))
+                    .isEmpty();
         }
         for (VpcNetwork vpc : vpcs) {
             for (Interface eni : vpc.interfaces()) {
                 if (!tasks.containsKey(eni.task())) {
-                    var namespace = workers.get(eni.tunnel()).createNamespace(vpc, eni, "02:00:00:00:00:07");
+                    var namespace =
+                            workers.get(eni.tunnel())
+                                    .createNamespace(vpc, eni, "02:00:00:00:00:07");
                     tasks.put(eni.task(), namespace.getFileName().toString());
                     serve(eni.task(), "0.0.0.0");
                 }
@@ -137,7 +165,8 @@ final class Testbed implements AutoCloseable {
         return call(from, target, 0.3).equals("none");
     }
 
-    private String call(String from, String target, double timeoutSeconds) throws IOException, InterruptedException {
+    private String call(String from, String target, double timeoutSeconds)
+            throws IOException, InterruptedException {
         Process client = connect(from, target, timeoutSeconds);
         String answer = ask(client);
         client.destroyForcibly().waitFor();
@@ -145,7 +174,14 @@ final class Testbed implements AutoCloseable {
     }
 
     private Process python(String in, String... scriptAndArguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("nsenter", "--net=" + shell(in).namespace(), "python3", "-S", "-c"));
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "nsenter",
+                                "--net=" + shell(in).namespace(),
+                                "python3",
+                                "-S",
+                                "-c"));
         command.addAll(List.of(scriptAndArguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         processes.add(process);

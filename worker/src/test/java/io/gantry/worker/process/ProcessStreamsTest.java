@@ -46,7 +46,8 @@ final class ProcessStreamsTest {
                         Map.of("PATH", "/usr/bin:/bin", "GREETING", "hello"),
                         null,
                         "TERM",
-                        List.of(), List.of());
+                        List.of(),
+                        List.of());
         place().create(spec);
         supervisor = place().launch(spec);
         awaitTrue(() -> place().began() != null);
