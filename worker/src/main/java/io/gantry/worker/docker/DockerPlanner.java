@@ -95,6 +95,9 @@ final class DockerPlanner {
     private Map<String, String> labels(
             AcsTask task, AcsContainer container, PortPlan ports, @Nullable String networkMode) {
         Map<String, String> labels = DockerLabels.of(settings, task, container.name());
+        if (SecretLogOptions.usedBy(container)) {
+            labels.put(SecretLogOptions.LABEL, "true");
+        }
         if (container.healthCheckType() != null) {
             labels.put(DockerLabels.REPORTS_HEALTH, "true");
         }

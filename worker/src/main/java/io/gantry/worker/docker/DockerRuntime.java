@@ -254,15 +254,18 @@ public final class DockerRuntime implements ContainerRuntime {
         work.begin(
                 order.key(),
                 Stage.CREATE,
-                () ->
-                        events.accept(
-                                new AgentEvent.Created(order.key(), maker.make(complete(order)))));
+                () -> events.accept(new AgentEvent.Created(order.key(), make(order))));
     }
 
-    private AgentAction.Create complete(AgentAction.Create order)
-            throws IOException, InterruptedException {
+    private String make(AgentAction.Create order) throws IOException, InterruptedException {
         AcsTask task = order.task();
-        return new AgentAction.Create(order.key(), task, needs.complete(task, order.container()));
+        try {
+            return maker.make(
+                    new AgentAction.Create(
+                            order.key(), task, needs.complete(task, order.container())));
+        } catch (DockerException failure) {
+            throw SecretLogOptions.createFailure(order.container(), failure);
+        }
     }
 
     @Override
@@ -299,7 +302,7 @@ public final class DockerRuntime implements ContainerRuntime {
             failure.addSuppressed(noAnswer);
         }
         watch.abandon(order.key(), order.runtimeId());
-        throw failure;
+        throw SecretLogOptions.startFailure(client, order.runtimeId(), failure);
     }
 
     @Override
