@@ -5,10 +5,17 @@ import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
 import io.gantry.control.services.ecs.core.state.Task;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the network interface of a task to its worker. */
 final class NetworkPayloads {
     private NetworkPayloads() {}
+
+    /** The zone of the task's subnet; null unless it uses awsvpc. */
+    static @Nullable String zone(Task task) {
+        InterfaceAttachment attachment = task.attachment();
+        return attachment == null ? null : attachment.zone();
+    }
 
     /** Empty unless the task uses awsvpc. */
     static List<AcsNetworkInterface> of(Task task) {

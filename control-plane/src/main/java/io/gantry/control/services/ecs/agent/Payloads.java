@@ -117,6 +117,7 @@ public final class Payloads {
                 .volumes(definition.volumes().stream().map(Payloads::volume).toList())
                 .associations(gpus(task))
                 .elasticNetworkInterfaces(NetworkPayloads.of(task))
+                .zone(NetworkPayloads.zone(task))
                 .build();
     }
 

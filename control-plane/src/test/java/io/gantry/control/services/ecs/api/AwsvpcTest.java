@@ -324,6 +324,7 @@ class AwsvpcTest {
         var state = office.log.ecs();
         var order = Payloads.order(state, state.tasks().values().findFirst().orElseThrow());
         assertThat(order.networkMode()).isEqualTo("awsvpc");
+        assertThat(order.zone()).isEqualTo("us-east-1a");
         assertThat(order.elasticNetworkInterfaces())
                 .singleElement()
                 .satisfies(
