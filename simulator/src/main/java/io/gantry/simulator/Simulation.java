@@ -5,6 +5,7 @@ import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.raft.ReplicatedState.Applied;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.simulator.check.AnswersAgree;
 import io.gantry.simulator.check.Checks;
 import io.gantry.simulator.check.EverythingIsWell;
@@ -73,7 +74,9 @@ public final class Simulation {
                                     "ecs.availability-zone",
                                     "zone-" + i % ZONES,
                                     VpcNetwork.MODE_ATTRIBUTE,
-                                    "enforced")));
+                                    "enforced",
+                                    FargatePool.ATTRIBUTE,
+                                    "containers")));
         }
         this.users =
                 new Users(

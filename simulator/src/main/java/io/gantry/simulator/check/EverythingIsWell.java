@@ -4,7 +4,6 @@ import io.gantry.common.model.TaskId;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Service;
-import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.simulator.log.LogNode;
@@ -143,11 +142,12 @@ public final class EverythingIsWell {
     private static void addContainers(
             World world, ClusterState state, Map<String, String> trouble) {
         var meant = new TreeSet<String>();
-        state.tasks()
+        state.everywhere()
+                .flatMap(each -> each.tasks().values())
                 .forEach(
-                        (id, task) -> {
+                        task -> {
                             if (task.last() == Status.RUNNING && !task.lost()) {
-                                meant.add(id.toString());
+                                meant.add(task.id().toString());
                             }
                         });
         var found = new TreeSet<String>();
@@ -169,7 +169,8 @@ public final class EverythingIsWell {
     }
 
     private static boolean isPending(ClusterState state, String id) {
-        Task task = state.tasks().get(TaskId.parse(id));
-        return task != null && task.last() == Status.PENDING;
+        return state.everywhere()
+                .map(each -> each.tasks().get(TaskId.parse(id)))
+                .anyMatch(task -> task != null && task.last() == Status.PENDING);
     }
 }

@@ -4,11 +4,14 @@ import static io.gantry.simulator.rule.Broken.unless;
 
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.HashSet;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** What is taken of a machine is what its tasks need: never more than it has, no port twice. */
 final class RoomOnMachines implements Invariant {
@@ -16,27 +19,38 @@ final class RoomOnMachines implements Invariant {
     @Override
     public void applied(Step step) {
         ClusterState state = step.after();
-        state.workers()
+        var changed = new TreeSet<WorkerId>();
+        state.workers().forEachChange(step.before().workers(), (id, _) -> changed.add(id));
+        // A task of another region takes room even if the worker's row does not show it.
+        state.state()
+                .regions()
                 .forEachChange(
-                        step.before().workers(),
-                        (id, worker) -> {
-                            if (worker != null) {
-                                check(state, worker);
-                            }
-                        });
+                        step.before().state().regions(),
+                        (region, _) ->
+                                state.in(region)
+                                        .tasks()
+                                        .forEachChange(
+                                                step.before().in(region).tasks(),
+                                                (_, task) -> {
+                                                    if (task != null) {
+                                                        changed.add(task.worker());
+                                                    }
+                                                }));
+        changed.stream()
+                .flatMap(id -> Stream.ofNullable(state.workers().get(id)))
+                .forEach(worker -> check(state, worker));
     }
 
     private static void check(ClusterState state, Worker worker) {
         List<Task> tasks = state.tasksOn(worker.id()).filter(Task::alive).toList();
         Resources needed = Resources.NONE;
         var ports = new HashSet<HostPort>();
-        int running = 0;
-        for (Task task : tasks) {
+        long running = tasks.stream().filter(task -> task.last() == Task.Status.RUNNING).count();
+        for (Task task : state.everywhere().flatMap(each -> each.aliveOn(worker.id())).toList()) {
             needed = needed.plus(task.footprint().resources());
             for (HostPort port : task.footprint().ports()) {
                 unless(ports.add(port), "port %s of %s has two tasks", port, worker.id());
             }
-            running += task.last() == Task.Status.RUNNING ? 1 : 0;
         }
         unless(
                 ports.size() == worker.usedPorts().size() && ports.containsAll(worker.usedPorts()),

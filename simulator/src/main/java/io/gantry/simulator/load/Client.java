@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
 /**
@@ -34,6 +36,7 @@ public final class Client {
     private static final Pattern ERROR =
             Pattern.compile("\"__type\":\"(?:[^\"]*#)?([^\"]*)\"(?:,\"message\":\"(.*?)\"[,}])?");
 
+    private final @Nullable String region;
     private final World world;
     private final Program program;
     private final Wires wires;
@@ -53,6 +56,12 @@ public final class Client {
     }
 
     public Client(World world, String name, SplittableRandom random) {
+        this(world, name, null, random);
+    }
+
+    /** A client of a region of the home account; null for the home region. */
+    Client(World world, String name, @Nullable String region, SplittableRandom random) {
+        this.region = region;
         this.world = world;
         this.random = random;
         this.program =
@@ -67,13 +76,20 @@ public final class Client {
         String operation = request.getClass().getSimpleName().replaceFirst("Request$", "");
         byte[] body = Json.TEXT.write(request, Structure.of(request.getClass()));
         var headers =
-                Map.of(
-                        "content-type",
-                        "application/x-amz-json-1.1",
-                        "x-amz-target",
-                        PREFIX + operation,
-                        "amz-sdk-invocation-id",
-                        new UUID(random.nextLong(), random.nextLong()).toString());
+                new TreeMap<>(
+                        Map.of(
+                                "content-type",
+                                "application/x-amz-json-1.1",
+                                "x-amz-target",
+                                PREFIX + operation,
+                                "amz-sdk-invocation-id",
+                                new UUID(random.nextLong(), random.nextLong()).toString()));
+        if (region != null) {
+            headers.put(
+                    "authorization",
+                    "AWS4-HMAC-SHA256 Credential=AKIA/20260101/%s/ecs/aws4_request"
+                            .formatted(region));
+        }
         String text = new String(body, StandardCharsets.UTF_8);
         attempt(1, headers, text, answer -> then.accept(read(answer, response)));
     }

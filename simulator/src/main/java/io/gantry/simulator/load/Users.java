@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 /** The users of an installation, all busy at the same time. */
 public final class Users {
     private final List<User> users = new ArrayList<>();
+    private final List<PoolUser> poolUsers = new ArrayList<>();
     private final World world;
 
     /**
@@ -36,15 +37,21 @@ public final class Users {
         for (int i = 1; i <= count; i++) {
             users.add(new User(i, all, thinking, random.split()));
         }
+        if (count > 0) {
+            poolUsers.add(new PoolUser(world, "eu-west-1", random.split()));
+            poolUsers.add(new PoolUser(world, "ap-south-1", random.split()));
+        }
     }
 
     public void begin() {
         Subnets.create(world);
         users.forEach(User::begin);
+        poolUsers.forEach(PoolUser::begin);
     }
 
     /** What they have begun still comes to its end. */
     public void end() {
         users.forEach(User::end);
+        poolUsers.forEach(PoolUser::end);
     }
 }
