@@ -61,6 +61,7 @@ import org.slf4j.LoggerFactory;
 /** A running worker. */
 public final class WorkerAgent implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(WorkerAgent.class);
+    private static final String FARGATE_POOL = "gantry.fargate-pool";
     private static final String VERSION = "0.2.0";
     private static final long STOP_LIMIT_SECONDS = 1;
 
@@ -244,7 +245,8 @@ public final class WorkerAgent implements AutoCloseable {
                                 config.cluster(),
                                 config.pullBehavior(),
                                 config.images(),
-                                vpcs),
+                                vpcs,
+                                config.attributes().get(FARGATE_POOL + ".runtime")),
                         injected,
                         needs,
                         events)
@@ -259,6 +261,8 @@ public final class WorkerAgent implements AutoCloseable {
 
     private SessionSettings sessionSettings(ContainerRuntime containers, boolean leased) {
         Map<String, String> attributes = new TreeMap<>(Machine.attributes());
+        attributes.put(
+                FARGATE_POOL, containers instanceof DockerRuntime ? "containers" : "processes");
         attributes.putAll(config.attributes());
         List<String> capabilities = new ArrayList<>(Machine.capabilities());
         capabilities.addAll(containers.capabilities());

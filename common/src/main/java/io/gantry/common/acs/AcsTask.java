@@ -68,6 +68,15 @@ public record AcsTask(
         return new Builder(arn, STOPPED).build();
     }
 
+    /** The task's cluster. A Fargate task may belong to another cluster than its worker. */
+    public String clusterOr(String clusterOfWorker) {
+        int first = arn.indexOf('/');
+        int last = arn.lastIndexOf('/');
+        return "FARGATE".equals(launchType) && first < last
+                ? arn.substring(first + 1, last)
+                : clusterOfWorker;
+    }
+
     /** A task to run; add what it has. */
     public static Builder run(String arn, String family, String version) {
         Builder builder = new Builder(arn, RUNNING);

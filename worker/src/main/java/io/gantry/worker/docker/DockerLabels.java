@@ -38,7 +38,7 @@ final class DockerLabels {
         labels.put(CONTAINER_NAME, containerName);
         labels.put(FAMILY, Objects.requireNonNullElse(task.family(), ""));
         labels.put(VERSION, Objects.requireNonNullElse(task.version(), ""));
-        labels.put(CLUSTER, settings.cluster());
+        labels.put(CLUSTER, task.clusterOr(settings.cluster()));
         return labels;
     }
 

@@ -50,6 +50,9 @@ final class DockerPlanner {
         MountPlan.apply(task, container, host);
         ResourcePlan.apply(task, container, frame.cgroupParent(), host);
         merge.mergeInto(host);
+        if (settings.fargateRuntime() != null && "FARGATE".equals(task.launchType())) {
+            host.withRuntime(settings.fargateRuntime());
+        }
         String networkMode = host.getNetworkMode();
         NamespacePlan.applySharing(task, frame.pauseId(), host);
         CreateContainerCmd command =

@@ -1,6 +1,7 @@
 package io.gantry.worker.docker;
 
 import io.gantry.worker.runtime.TaskNetworks;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link DockerRuntime} must know of its worker.
@@ -8,15 +9,17 @@ import io.gantry.worker.runtime.TaskNetworks;
  * @param agentId marks our containers
  * @param cluster shown as a label
  * @param networks connects tasks in network mode awsvpc
+ * @param fargateRuntime the engine's runtime for Fargate tasks, such as runsc; null for its default
  */
 public record DockerSettings(
         String agentId,
         String cluster,
         PullBehavior pullBehavior,
         ImageSettings images,
-        TaskNetworks networks) {
+        TaskNetworks networks,
+        @Nullable String fargateRuntime) {
 
     public DockerSettings(String agentId, String cluster, PullBehavior pullBehavior) {
-        this(agentId, cluster, pullBehavior, ImageSettings.usual(), TaskNetworks.DISABLED);
+        this(agentId, cluster, pullBehavior, ImageSettings.usual(), TaskNetworks.DISABLED, null);
     }
 }

@@ -150,7 +150,7 @@ final class ContainerDocument {
         if (details != null) {
             labels.putAll(details.labels());
         }
-        labels.put("com.amazonaws.ecs.cluster", cluster);
+        labels.put("com.amazonaws.ecs.cluster", task.spec().clusterOr(cluster));
         labels.put("com.amazonaws.ecs.container-name", container.name());
         labels.put("com.amazonaws.ecs.task-arn", task.arn());
         labels.put("com.amazonaws.ecs.task-definition-family", orEmpty(task.spec().family()));

@@ -83,7 +83,7 @@ final class TaskDocument {
 
     private ObjectNode head(LocalTask task) {
         ObjectNode node = AcsJson.mapper().createObjectNode();
-        node.put("Cluster", cluster);
+        node.put("Cluster", task.spec().clusterOr(cluster));
         node.put("TaskARN", task.arn());
         node.put("Family", ContainerDocument.orEmpty(task.spec().family()));
         node.put("Revision", ContainerDocument.orEmpty(task.spec().version()));
