@@ -1,0 +1,19 @@
+package io.gantry.control.services.ec2;
+
+import io.gantry.common.wire.Api;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.services.ec2.api.Ec2Operations;
+import io.gantry.control.services.ec2.api.InstanceSource;
+import java.util.List;
+
+/** Serves EC2. */
+public record Ec2Module(NodeContext node, InstanceSource instances) implements ServiceModule {
+    @Override
+    public List<Api> apis() {
+        var operations = new Operations(node, Api.ec2("ec2", "2016-11-15", "http://ec2.amazonaws.com/doc/2016-11-15/"));
+        Ec2Operations.serve(operations, instances);
+        return List.of(operations.api());
+    }
+}

@@ -1,0 +1,37 @@
+package io.gantry.control.services.ec2.api;
+
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.services.ec2.core.Cidr;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+
+/** Creates the errors that all resource types share. */
+final class Ec2Errors {
+    private Ec2Errors() {}
+
+    /** Throws an error unless a condition holds. */
+    static void require(boolean holds, String code, String message) {
+        if (!holds) {
+            throw AwsErrors.of(code, message);
+        }
+    }
+
+    static AwsServiceException invalid(String message) {
+        return AwsErrors.of("InvalidParameterValue", message);
+    }
+
+    static AwsServiceException missing(String member) {
+        return AwsErrors.of("MissingParameter", "The request must contain the parameter " + member);
+    }
+
+    static AwsServiceException unsupported(String message) {
+        return AwsErrors.of("UnsupportedOperation", message);
+    }
+
+    static Cidr cidr(String text) {
+        Cidr parsed = Cidr.parse(text);
+        if (parsed == null) {
+            throw invalid("Value (" + text + ") is not a valid IPv4 CIDR block.");
+        }
+        return parsed;
+    }
+}
