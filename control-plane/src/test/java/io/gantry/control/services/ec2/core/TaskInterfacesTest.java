@@ -1,5 +1,6 @@
 package io.gantry.control.services.ec2.core;
 
+import io.gantry.control.kernel.state.TestTransactions;
 import static io.gantry.control.services.ec2.Ec2Fixture.code;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
