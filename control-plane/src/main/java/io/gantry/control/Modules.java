@@ -8,8 +8,10 @@ import io.gantry.control.aws.core.FaultState;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.services.codedeploy.CodeDeployModule;
+import io.gantry.control.services.ec2.Ec2Module;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.ecs.api.instance.Ec2Instances;
 import io.gantry.control.services.ecs.core.transition.EcsState;
 import io.gantry.control.services.logs.LogsModule;
 import io.gantry.control.services.logs.core.LogsState;
@@ -41,6 +43,7 @@ public final class Modules implements Schema.Source {
                 ecs,
                 new CodeDeployModule(ecs.context()),
                 new StsModule(node),
+                new Ec2Module(node, new Ec2Instances()),
                 new SsmModule(node),
                 new SecretsManagerModule(node),
                 new LogsModule(node));

@@ -12,7 +12,10 @@ import java.util.List;
 public record Ec2Module(NodeContext node, InstanceSource instances) implements ServiceModule {
     @Override
     public List<Api> apis() {
-        var operations = new Operations(node, Api.ec2("ec2", "2016-11-15", "http://ec2.amazonaws.com/doc/2016-11-15/"));
+        var operations =
+                new Operations(
+                        node,
+                        Api.ec2("ec2", "2016-11-15", "http://ec2.amazonaws.com/doc/2016-11-15/"));
         Ec2Operations.serve(operations, instances);
         return List.of(operations.api());
     }

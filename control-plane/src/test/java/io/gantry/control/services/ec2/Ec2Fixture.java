@@ -25,7 +25,8 @@ public final class Ec2Fixture {
     }
 
     public String group(String name) {
-        return ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName(name).description("test")).groupId();
+        return ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName(name).description("test"))
+                .groupId();
     }
 
     public String internetGateway() {

@@ -50,47 +50,73 @@ public final class Ec2Operations {
         Tags.serve(ec2);
     }
 
-    <Q extends SdkPojo> void reads(Class<Q> type, String members, BiFunction<Scope, Q, SdkPojo> handler) {
+    <Q extends SdkPojo> void reads(
+            Class<Q> type, String members, BiFunction<Scope, Q, SdkPojo> handler) {
         var accepted = new Members(members);
-        operations.reads(type, (context, request) -> {
-            accepted.validate(request);
-            SdkPojo response = handler.apply(Scope.current(context), request);
-            stopIfDryRun(request);
-            return response;
-        });
+        operations.reads(
+                type,
+                (context, request) -> {
+                    accepted.validate(request);
+                    SdkPojo response = handler.apply(Scope.current(context), request);
+                    stopIfDryRun(request);
+                    return response;
+                });
     }
 
     /** Serves a write whose response is always the same. */
-    <Q extends SdkPojo> void writes(Class<Q> type, String members, BiConsumer<Edit, Q> plan, SdkPojo response) {
+    <Q extends SdkPojo> void writes(
+            Class<Q> type, String members, BiConsumer<Edit, Q> plan, SdkPojo response) {
         writes(type, members, plan, (_, _) -> response);
     }
 
-    /** Serves a write; {@code respond} gets the new state and the {@linkplain Edit#result results}. */
-    <Q extends SdkPojo> void writes(Class<Q> type, String members, BiConsumer<Edit, Q> plan, BiFunction<Scope, List<String>, SdkPojo> respond) {
+    /**
+     * Serves a write; {@code respond} gets the new state and the {@linkplain Edit#result results}.
+     */
+    <Q extends SdkPojo> void writes(
+            Class<Q> type,
+            String members,
+            BiConsumer<Edit, Q> plan,
+            BiFunction<Scope, List<String>, SdkPojo> respond) {
         var accepted = new Members(members);
-        operations.writes(type, (context, request) -> {
-            accepted.validate(request);
-            List<String> results = commit(context, request, plan);
-            return respond.apply(Scope.current(context), results);
-        });
+        operations.writes(
+                type,
+                (context, request) -> {
+                    accepted.validate(request);
+                    List<String> results = commit(context, request, plan);
+                    return respond.apply(Scope.current(context), results);
+                });
     }
 
     /** Serves a creation. Equal requests with a client token get the same id, and create once. */
-    <Q extends SdkPojo> void creates(Class<Q> type, String members, String prefix, Creation<Q> creation, BiFunction<Scope, String, SdkPojo> respond) {
-        BiConsumer<Edit, Q> plan = (edit, request) -> {
-            String id = Members.get(request, "ClientToken", String.class) == null
-                    ? edit.newId(prefix)
-                    : edit.result(Ec2Ids.derive(prefix, edit.scope().context().region() + "/" + request));
-            if (Tags.typeOf(id).find(edit.scope().view(), id) == null) {
-                creation.plan(edit, request, id);
-            }
-        };
+    <Q extends SdkPojo> void creates(
+            Class<Q> type,
+            String members,
+            String prefix,
+            Creation<Q> creation,
+            BiFunction<Scope, String, SdkPojo> respond) {
+        BiConsumer<Edit, Q> plan =
+                (edit, request) -> {
+                    String id =
+                            Members.get(request, "ClientToken", String.class) == null
+                                    ? edit.newId(prefix)
+                                    : edit.result(
+                                            Ec2Ids.derive(
+                                                    prefix,
+                                                    edit.scope().context().region()
+                                                            + "/"
+                                                            + request));
+                    if (Tags.typeOf(id).find(edit.scope().view(), id) == null) {
+                        creation.plan(edit, request, id);
+                    }
+                };
         writes(type, members, plan, (scope, ids) -> respond.apply(scope, ids.getFirst()));
     }
 
-    private static <Q extends SdkPojo> List<String> commit(RequestContext context, Q request, BiConsumer<Edit, Q> plan) {
+    private static <Q extends SdkPojo> List<String> commit(
+            RequestContext context, Q request, BiConsumer<Edit, Q> plan) {
         if (context.state().level() < LEVEL) {
-            throw Ec2Errors.unsupported("VPCs can be changed once all control-plane nodes have been upgraded.");
+            throw Ec2Errors.unsupported(
+                    "VPCs can be changed once all control-plane nodes have been upgraded.");
         }
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             var edit = new Edit(Scope.current(context), request);
@@ -104,17 +130,22 @@ public final class Ec2Operations {
                 case Ec2Change.Applied applied -> {
                     return applied.ids();
                 }
-                case Reply.Rejected rejected when rejected.code().equals(ResourceType.VERSION_CONFLICT) -> {}
+                case Reply.Rejected rejected
+                        when rejected.code().equals(ResourceType.VERSION_CONFLICT) -> {}
                 case Reply.Rejected rejected -> throw AwsErrors.of(rejected);
                 default -> throw AwsErrors.unavailable("The change was not applied: " + reply);
             }
         }
-        throw AwsErrors.of(503, "RequestLimitExceeded", "Too many concurrent changes. Please try again.");
+        throw AwsErrors.of(
+                503, "RequestLimitExceeded", "Too many concurrent changes. Please try again.");
     }
 
     private static void stopIfDryRun(SdkPojo request) {
         if (Objects.equals(Members.get(request, "DryRun", Boolean.class), true)) {
-            throw AwsErrors.of(412, "DryRunOperation", "Request would have succeeded, but DryRun flag is set.");
+            throw AwsErrors.of(
+                    412,
+                    "DryRunOperation",
+                    "Request would have succeeded, but DryRun flag is set.");
         }
     }
 }

@@ -62,7 +62,10 @@ final class Edit {
     /** Changes a model, on top of earlier changes of this edit. */
     @SuppressWarnings("unchecked") // An id belongs to one type.
     <M> void update(ResourceType<M> type, String id, UnaryOperator<M> change) {
-        Resource<M> row = writes.get(id) instanceof ResourceCommands.PutResource(var written) ? (Resource<M>) written : scope.get(type, id);
+        Resource<M> row =
+                writes.get(id) instanceof ResourceCommands.PutResource(var written)
+                        ? (Resource<M>) written
+                        : scope.get(type, id);
         put(row.withModel(change.apply(row.model())));
     }
 
@@ -71,7 +74,10 @@ final class Edit {
     }
 
     Ec2Change command() {
-        return new Ec2Change(Ec2Change.revisionOf(scope.view()), writes.values().stream().map(Command.Atomic.Step::new).toList(), List.copyOf(results));
+        return new Ec2Change(
+                Ec2Change.revisionOf(scope.view()),
+                writes.values().stream().map(Command.Atomic.Step::new).toList(),
+                List.copyOf(results));
     }
 
     static <T> List<T> plus(List<T> values, T added) {

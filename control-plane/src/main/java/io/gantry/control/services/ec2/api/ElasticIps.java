@@ -20,52 +20,122 @@ import software.amazon.awssdk.services.ec2.model.DomainType;
 import software.amazon.awssdk.services.ec2.model.ReleaseAddressRequest;
 import software.amazon.awssdk.services.ec2.model.ReleaseAddressResponse;
 
-/** Serves the operations on elastic IPs. They carry no traffic, so they come from a documentation range. */
+/**
+ * Serves the operations on elastic IPs. They carry no traffic, so they come from a documentation
+ * range.
+ */
 final class ElasticIps {
     private static final Cidr POOL = Cidr.of("203.0.113.0/24");
 
-    private static final Listing<Address, Address> LISTING = new Listing<>(ADDRESSES,
-            (scope, row) -> row.model().toBuilder().allocationId(row.id()).domain(DomainType.VPC).publicIpv4Pool("amazon").networkBorderGroup(scope.region()).tags(Tags.of(row)).build(),
-            new Filters<Address>("allocation-id", Address::allocationId, Address::tags)
-                    .on("public-ip", Address::publicIp)
-                    .on("domain", Address::domainAsString)
-                    .on("association-id", Address::associationId)
-                    .on("network-interface-id", Address::networkInterfaceId)
-                    .on("private-ip-address", Address::privateIpAddress));
+    private static final Listing<Address, Address> LISTING =
+            new Listing<>(
+                    ADDRESSES,
+                    (scope, row) ->
+                            row.model().toBuilder()
+                                    .allocationId(row.id())
+                                    .domain(DomainType.VPC)
+                                    .publicIpv4Pool("amazon")
+                                    .networkBorderGroup(scope.region())
+                                    .tags(Tags.of(row))
+                                    .build(),
+                    new Filters<Address>("allocation-id", Address::allocationId, Address::tags)
+                            .on("public-ip", Address::publicIp)
+                            .on("domain", Address::domainAsString)
+                            .on("association-id", Address::associationId)
+                            .on("network-interface-id", Address::networkInterfaceId)
+                            .on("private-ip-address", Address::privateIpAddress));
 
     private ElasticIps() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.creates(AllocateAddressRequest.class, "Domain NetworkBorderGroup", "eipalloc", (edit, _, id) -> allocate(edit, id), (scope, id) -> {
-            Address address = LISTING.one(scope, id);
-            return AllocateAddressResponse.builder().allocationId(id).publicIp(address.publicIp()).domain(address.domain()).publicIpv4Pool(address.publicIpv4Pool()).networkBorderGroup(address.networkBorderGroup()).build();
-        });
-        ec2.writes(ReleaseAddressRequest.class, "AllocationId! NetworkBorderGroup", (edit, request) -> {
-            Ec2Errors.require(edit.model(ADDRESSES, request.allocationId()).associationId() == null, "InvalidIPAddress.InUse", "The address is in use by a NAT gateway.");
-            edit.delete(ADDRESSES, request.allocationId());
-        }, ReleaseAddressResponse.builder().build());
-        ec2.reads(DisassociateAddressRequest.class, "AssociationId!", (scope, request) -> {
-            boolean exists = scope.all(ADDRESSES).anyMatch(row -> request.associationId().equals(row.model().associationId()));
-            throw exists
-                    ? AwsErrors.of("OperationNotPermitted", "The address is in use by a NAT gateway; delete the gateway.")
-                    : AwsErrors.of("InvalidAssociationID.NotFound", "The association ID '" + request.associationId() + "' does not exist");
-        });
-        ec2.reads(DescribeAddressesRequest.class, "AllocationIds PublicIps", (scope, request) -> {
-            var ids = new ArrayList<>(request.allocationIds());
-            request.publicIps().forEach(ip -> ids.add(allocationOf(scope, ip)));
-            return DescribeAddressesResponse.builder().addresses(LISTING.page(scope, request, ids).rows()).build();
-        });
-        ec2.reads(DescribeAddressesAttributeRequest.class, "AllocationIds Attribute", (scope, request) -> {
-            var page = LISTING.page(scope, request, request.allocationIds());
-            return DescribeAddressesAttributeResponse.builder().addresses(page.rows().stream().map(row -> AddressAttribute.builder().allocationId(row.allocationId()).publicIp(row.publicIp()).build()).toList()).nextToken(page.nextToken()).build();
-        });
+        ec2.creates(
+                AllocateAddressRequest.class,
+                "Domain NetworkBorderGroup",
+                "eipalloc",
+                (edit, _, id) -> allocate(edit, id),
+                (scope, id) -> {
+                    Address address = LISTING.one(scope, id);
+                    return AllocateAddressResponse.builder()
+                            .allocationId(id)
+                            .publicIp(address.publicIp())
+                            .domain(address.domain())
+                            .publicIpv4Pool(address.publicIpv4Pool())
+                            .networkBorderGroup(address.networkBorderGroup())
+                            .build();
+                });
+        ec2.writes(
+                ReleaseAddressRequest.class,
+                "AllocationId! NetworkBorderGroup",
+                (edit, request) -> {
+                    Ec2Errors.require(
+                            edit.model(ADDRESSES, request.allocationId()).associationId() == null,
+                            "InvalidIPAddress.InUse",
+                            "The address is in use by a NAT gateway.");
+                    edit.delete(ADDRESSES, request.allocationId());
+                },
+                ReleaseAddressResponse.builder().build());
+        ec2.reads(
+                DisassociateAddressRequest.class,
+                "AssociationId!",
+                (scope, request) -> {
+                    boolean exists =
+                            scope.all(ADDRESSES)
+                                    .anyMatch(
+                                            row ->
+                                                    request.associationId()
+                                                            .equals(row.model().associationId()));
+                    throw exists
+                            ? AwsErrors.of(
+                                    "OperationNotPermitted",
+                                    "The address is in use by a NAT gateway; delete the gateway.")
+                            : AwsErrors.of(
+                                    "InvalidAssociationID.NotFound",
+                                    "The association ID '"
+                                            + request.associationId()
+                                            + "' does not exist");
+                });
+        ec2.reads(
+                DescribeAddressesRequest.class,
+                "AllocationIds PublicIps",
+                (scope, request) -> {
+                    var ids = new ArrayList<>(request.allocationIds());
+                    request.publicIps().forEach(ip -> ids.add(allocationOf(scope, ip)));
+                    return DescribeAddressesResponse.builder()
+                            .addresses(LISTING.page(scope, request, ids).rows())
+                            .build();
+                });
+        ec2.reads(
+                DescribeAddressesAttributeRequest.class,
+                "AllocationIds Attribute",
+                (scope, request) -> {
+                    var page = LISTING.page(scope, request, request.allocationIds());
+                    return DescribeAddressesAttributeResponse.builder()
+                            .addresses(
+                                    page.rows().stream()
+                                            .map(
+                                                    row ->
+                                                            AddressAttribute.builder()
+                                                                    .allocationId(
+                                                                            row.allocationId())
+                                                                    .publicIp(row.publicIp())
+                                                                    .build())
+                                            .toList())
+                            .nextToken(page.nextToken())
+                            .build();
+                });
     }
 
     private static void allocate(Edit edit, String id) {
-        String free = LongStream.range(POOL.first() + 1, POOL.last()).mapToObj(Cidr::format)
-                .filter(ip -> ADDRESSES.findByName(edit.scope().view(), ip) == null)
-                .findFirst()
-                .orElseThrow(() -> AwsErrors.of("AddressLimitExceeded", "The maximum number of addresses has been reached."));
+        String free =
+                LongStream.range(POOL.first() + 1, POOL.last())
+                        .mapToObj(Cidr::format)
+                        .filter(ip -> ADDRESSES.findByName(edit.scope().view(), ip) == null)
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        AwsErrors.of(
+                                                "AddressLimitExceeded",
+                                                "The maximum number of addresses has been reached."));
         edit.create(Resource.of(id, Address.builder().publicIp(free).build()));
     }
 

@@ -43,30 +43,71 @@ final class Filters<S> {
     }
 
     /** Adds a filter on a member of the elements of a list. */
-    <E> Filters<S> any(String name, Function<S, List<E>> list, Function<E, @Nullable Object> member) {
-        byName.put(name, row -> list.apply(row).stream().flatMap(element -> Stream.ofNullable(member.apply(element))));
+    <E> Filters<S> any(
+            String name, Function<S, List<E>> list, Function<E, @Nullable Object> member) {
+        byName.put(
+                name,
+                row ->
+                        list.apply(row).stream()
+                                .flatMap(element -> Stream.ofNullable(member.apply(element))));
         return this;
     }
 
     /** The requested page of rows, which are in the order of their ids. */
     Pages.Page<S> page(SdkPojo request, Stream<S> rows) {
         // DescribeNatGateways names the member in the singular.
-List<Filter> filters = Stream.of("Filters", "Filter").flatMap(name -> Members.list(request, name, Filter.class).stream()).toList();
-        Ec2Errors.require(filters.stream().mapToInt(filter -> Math.max(1, filter.values().size())).sum() <= MAX_VALUES, "FilterLimitExceeded", "The maximum number of filter values is " + MAX_VALUES);
+        List<Filter> filters =
+                Stream.of("Filters", "Filter")
+                        .flatMap(name -> Members.list(request, name, Filter.class).stream())
+                        .toList();
+        Ec2Errors.require(
+                filters.stream().mapToInt(filter -> Math.max(1, filter.values().size())).sum()
+                        <= MAX_VALUES,
+                "FilterLimitExceeded",
+                "The maximum number of filter values is " + MAX_VALUES);
         List<Predicate<S>> tests = filters.stream().map(this::compile).toList();
-        var pages = Pages.of(Ec2Errors::invalid, Integer.MAX_VALUE, MAX_PAGE, Members.get(request, "MaxResults", Integer.class), Members.get(request, "NextToken", String.class), filters);
+        var pages =
+                Pages.of(
+                        Ec2Errors::invalid,
+                        Integer.MAX_VALUE,
+                        MAX_PAGE,
+                        Members.get(request, "MaxResults", Integer.class),
+                        Members.get(request, "NextToken", String.class),
+                        filters);
         String last = pages.last(key -> key);
-        return pages.cut(rows.filter(row -> last == null || id.apply(row).compareTo(last) > 0).filter(row -> tests.stream().allMatch(test -> test.test(row))), id);
+        return pages.cut(
+                rows.filter(row -> last == null || id.apply(row).compareTo(last) > 0)
+                        .filter(row -> tests.stream().allMatch(test -> test.test(row))),
+                id);
     }
 
     private Predicate<S> compile(Filter filter) {
         String name = String.valueOf(filter.name());
-        Function<S, Stream<?>> values = name.startsWith("tag:") ? tagValues(name.substring("tag:".length())) : byName.get(name);
+        Function<S, Stream<?>> values =
+                name.startsWith("tag:")
+                        ? tagValues(name.substring("tag:".length()))
+                        : byName.get(name);
         if (values == null) {
-            throw Ec2Errors.invalid("The filter '" + name + "' is invalid. Supported: tag:KEY, " + String.join(", ", new TreeSet<>(byName.keySet())));
+            throw Ec2Errors.invalid(
+                    "The filter '"
+                            + name
+                            + "' is invalid. Supported: tag:KEY, "
+                            + String.join(", ", new TreeSet<>(byName.keySet())));
         }
-        Ec2Errors.require(filter.values().stream().allMatch(value -> value.length() <= MAX_VALUE_LENGTH), "FilterLimitExceeded", "The maximum length of a filter value is " + MAX_VALUE_LENGTH);
-        return row -> values.apply(row).anyMatch(value -> filter.values().stream().anyMatch(pattern -> Wildcard.matches(pattern, value.toString())));
+        Ec2Errors.require(
+                filter.values().stream().allMatch(value -> value.length() <= MAX_VALUE_LENGTH),
+                "FilterLimitExceeded",
+                "The maximum length of a filter value is " + MAX_VALUE_LENGTH);
+        return row ->
+                values.apply(row)
+                        .anyMatch(
+                                value ->
+                                        filter.values().stream()
+                                                .anyMatch(
+                                                        pattern ->
+                                                                Wildcard.matches(
+                                                                        pattern,
+                                                                        value.toString())));
     }
 
     private Function<S, Stream<?>> tagValues(String key) {

@@ -27,19 +27,42 @@ final class Instances {
     private Instances() {}
 
     static void serve(Ec2Operations ec2, InstanceSource source) {
-        ec2.reads(DescribeInstancesRequest.class, "InstanceIds", (scope, request) -> {
-            var wanted = new TreeSet<>(request.instanceIds());
-            var found = new TreeMap<String, Instance>();
-            source.instances(scope.view()).filter(instance -> wanted.isEmpty() || wanted.contains(instance.instanceId())).forEach(instance -> found.put(instance.instanceId(), instance));
-            wanted.removeIf(found::containsKey);
-            if (!wanted.isEmpty()) {
-                throw AwsErrors.of("InvalidInstanceID.NotFound", "The instance ID '" + wanted.first() + "' does not exist");
-            }
-            var page = FILTERS.page(request, found.values().stream());
-            List<Reservation> reservations = page.rows().stream()
-                    .map(instance -> Reservation.builder().reservationId(Ec2Ids.derive("r", instance.instanceId())).ownerId(scope.account()).instances(instance).build())
-                    .toList();
-            return DescribeInstancesResponse.builder().reservations(reservations).nextToken(page.nextToken()).build();
-        });
+        ec2.reads(
+                DescribeInstancesRequest.class,
+                "InstanceIds",
+                (scope, request) -> {
+                    var wanted = new TreeSet<>(request.instanceIds());
+                    var found = new TreeMap<String, Instance>();
+                    source.instances(scope.view())
+                            .filter(
+                                    instance ->
+                                            wanted.isEmpty()
+                                                    || wanted.contains(instance.instanceId()))
+                            .forEach(instance -> found.put(instance.instanceId(), instance));
+                    wanted.removeIf(found::containsKey);
+                    if (!wanted.isEmpty()) {
+                        throw AwsErrors.of(
+                                "InvalidInstanceID.NotFound",
+                                "The instance ID '" + wanted.first() + "' does not exist");
+                    }
+                    var page = FILTERS.page(request, found.values().stream());
+                    List<Reservation> reservations =
+                            page.rows().stream()
+                                    .map(
+                                            instance ->
+                                                    Reservation.builder()
+                                                            .reservationId(
+                                                                    Ec2Ids.derive(
+                                                                            "r",
+                                                                            instance.instanceId()))
+                                                            .ownerId(scope.account())
+                                                            .instances(instance)
+                                                            .build())
+                                    .toList();
+                    return DescribeInstancesResponse.builder()
+                            .reservations(reservations)
+                            .nextToken(page.nextToken())
+                            .build();
+                });
     }
 }

@@ -11,7 +11,14 @@ import software.amazon.awssdk.core.SdkPojo;
 /** Reads and validates the members of requests by name. */
 final class Members {
     /** These are acted on in every operation that has them. */
-    private static final Set<String> COMMON = Set.of("DryRun", "Filters", "MaxResults", "NextToken", "TagSpecifications", "ClientToken");
+    private static final Set<String> COMMON =
+            Set.of(
+                    "DryRun",
+                    "Filters",
+                    "MaxResults",
+                    "NextToken",
+                    "TagSpecifications",
+                    "ClientToken");
 
     private final Set<String> accepted = new HashSet<>(COMMON);
     private final Set<String> required = new HashSet<>();
@@ -30,8 +37,11 @@ final class Members {
     /** Rejects a request that lacks a required member, or sets one that would be ignored. */
     void validate(SdkPojo request) {
         for (SdkField<?> field : request.sdkFields()) {
-            if (!accepted.contains(field.memberName()) && isSet(field, request) && !Objects.equals(field.getValueOrDefault(request), false)) {
-                throw Ec2Errors.unsupported("Gantry does not support the parameter " + field.memberName() + '.');
+            if (!accepted.contains(field.memberName())
+                    && isSet(field, request)
+                    && !Objects.equals(field.getValueOrDefault(request), false)) {
+                throw Ec2Errors.unsupported(
+                        "Gantry does not support the parameter " + field.memberName() + '.');
             }
         }
         for (SdkField<?> field : request.sdkFields()) {

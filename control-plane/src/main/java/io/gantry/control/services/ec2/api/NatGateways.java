@@ -31,28 +31,59 @@ import software.amazon.awssdk.services.ec2.model.Subnet;
 
 /** Serves the operations on NAT gateways. Each holds an elastic IP and an address of its subnet. */
 final class NatGateways {
-    private static final Listing<NatGateway, NatGateway> LISTING = new Listing<>(NAT_GATEWAYS,
-            (_, row) -> row.model().toBuilder().natGatewayId(row.id()).state(NatGatewayState.AVAILABLE).connectivityType(ConnectivityType.PUBLIC).availabilityMode("zonal")
-                    .createTime(Instant.ofEpochMilli(row.createdAtMillis())).tags(Tags.of(row)).build(),
-            new Filters<NatGateway>("nat-gateway-id", NatGateway::natGatewayId, NatGateway::tags)
-                    .on("vpc-id", NatGateway::vpcId)
-                    .on("subnet-id", NatGateway::subnetId)
-                    .on("state", NatGateway::stateAsString));
+    private static final Listing<NatGateway, NatGateway> LISTING =
+            new Listing<>(
+                    NAT_GATEWAYS,
+                    (_, row) ->
+                            row.model().toBuilder()
+                                    .natGatewayId(row.id())
+                                    .state(NatGatewayState.AVAILABLE)
+                                    .connectivityType(ConnectivityType.PUBLIC)
+                                    .availabilityMode("zonal")
+                                    .createTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                                    .tags(Tags.of(row))
+                                    .build(),
+                    new Filters<NatGateway>(
+                                    "nat-gateway-id", NatGateway::natGatewayId, NatGateway::tags)
+                            .on("vpc-id", NatGateway::vpcId)
+                            .on("subnet-id", NatGateway::subnetId)
+                            .on("state", NatGateway::stateAsString));
 
     private NatGateways() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.creates(CreateNatGatewayRequest.class, "SubnetId! AllocationId ConnectivityType AvailabilityMode", "nat", NatGateways::create,
-                (scope, id) -> CreateNatGatewayResponse.builder().natGateway(LISTING.one(scope, id)).build());
-        ec2.writes(DeleteNatGatewayRequest.class, "NatGatewayId!", NatGateways::delete, (_, ids) -> DeleteNatGatewayResponse.builder().natGatewayId(ids.getFirst()).build());
-        ec2.reads(DescribeNatGatewaysRequest.class, "NatGatewayIds Filter", (scope, request) -> {
-            var page = LISTING.page(scope, request, request.natGatewayIds());
-            return DescribeNatGatewaysResponse.builder().natGateways(page.rows()).nextToken(page.nextToken()).build();
-        });
+        ec2.creates(
+                CreateNatGatewayRequest.class,
+                "SubnetId! AllocationId ConnectivityType AvailabilityMode",
+                "nat",
+                NatGateways::create,
+                (scope, id) ->
+                        CreateNatGatewayResponse.builder()
+                                .natGateway(LISTING.one(scope, id))
+                                .build());
+        ec2.writes(
+                DeleteNatGatewayRequest.class,
+                "NatGatewayId!",
+                NatGateways::delete,
+                (_, ids) ->
+                        DeleteNatGatewayResponse.builder().natGatewayId(ids.getFirst()).build());
+        ec2.reads(
+                DescribeNatGatewaysRequest.class,
+                "NatGatewayIds Filter",
+                (scope, request) -> {
+                    var page = LISTING.page(scope, request, request.natGatewayIds());
+                    return DescribeNatGatewaysResponse.builder()
+                            .natGateways(page.rows())
+                            .nextToken(page.nextToken())
+                            .build();
+                });
     }
 
     private static void create(Edit edit, CreateNatGatewayRequest request, String id) {
-        if (!Objects.requireNonNullElse(request.connectivityTypeAsString(), "public").equals("public") || !Objects.requireNonNullElse(request.availabilityModeAsString(), "zonal").equals("zonal")) {
+        if (!Objects.requireNonNullElse(request.connectivityTypeAsString(), "public")
+                        .equals("public")
+                || !Objects.requireNonNullElse(request.availabilityModeAsString(), "zonal")
+                        .equals("zonal")) {
             throw Ec2Errors.unsupported("Gantry supports only public, zonal NAT gateways.");
         }
         String allocation = request.allocationId();
@@ -61,19 +92,64 @@ final class NatGateways {
         }
         Subnet subnet = edit.model(SUBNETS, request.subnetId());
         Address elastic = edit.model(ADDRESSES, allocation);
-        Ec2Errors.require(elastic.associationId() == null, "Resource.AlreadyAssociated", "Elastic IP address [" + allocation + "] is already associated");
-        Long free = AddressPools.nextPrivate(edit.scope().view(), request.subnetId(), Cidr.of(subnet.cidrBlock()));
+        Ec2Errors.require(
+                elastic.associationId() == null,
+                "Resource.AlreadyAssociated",
+                "Elastic IP address [" + allocation + "] is already associated");
+        Long free =
+                AddressPools.nextPrivate(
+                        edit.scope().view(), request.subnetId(), Cidr.of(subnet.cidrBlock()));
         if (free == null) {
-            throw AwsErrors.of("InsufficientFreeAddressesInSubnet", "The subnet has no free address.");
+            throw AwsErrors.of(
+                    "InsufficientFreeAddressesInSubnet", "The subnet has no free address.");
         }
         String privateIp = Cidr.format(free);
         String eni = TaskInterface.idOf(id);
         String association = Ec2Ids.derive("eipassoc", id);
-        edit.put(TaskInterfaces.rowOf(new TaskInterface(eni, id, subnet.vpcId(), request.subnetId(), subnet.cidrBlock(), privateIp, elastic.publicIp(), TaskInterface.dnsName(privateIp, edit.scope().region()), List.of(), "")));
-        edit.update(ADDRESSES, allocation, address -> address.toBuilder().associationId(association).networkInterfaceId(eni).privateIpAddress(privateIp).build());
-        var address = NatGatewayAddress.builder().allocationId(allocation).associationId(association).networkInterfaceId(eni).privateIp(privateIp).publicIp(elastic.publicIp()).isPrimary(true).status(NatGatewayAddressStatus.SUCCEEDED).build();
-        var gateway = NatGateway.builder().vpcId(subnet.vpcId()).subnetId(request.subnetId()).natGatewayAddresses(address).build();
-        edit.create(Resource.of(id, gateway).withReferences(List.of(SUBNETS.reference(request.subnetId()), ADDRESSES.reference(allocation))));
+        edit.put(
+                TaskInterfaces.rowOf(
+                        new TaskInterface(
+                                eni,
+                                id,
+                                subnet.vpcId(),
+                                request.subnetId(),
+                                subnet.cidrBlock(),
+                                privateIp,
+                                elastic.publicIp(),
+                                TaskInterface.dnsName(privateIp, edit.scope().region()),
+                                List.of(),
+                                "")));
+        edit.update(
+                ADDRESSES,
+                allocation,
+                address ->
+                        address.toBuilder()
+                                .associationId(association)
+                                .networkInterfaceId(eni)
+                                .privateIpAddress(privateIp)
+                                .build());
+        var address =
+                NatGatewayAddress.builder()
+                        .allocationId(allocation)
+                        .associationId(association)
+                        .networkInterfaceId(eni)
+                        .privateIp(privateIp)
+                        .publicIp(elastic.publicIp())
+                        .isPrimary(true)
+                        .status(NatGatewayAddressStatus.SUCCEEDED)
+                        .build();
+        var gateway =
+                NatGateway.builder()
+                        .vpcId(subnet.vpcId())
+                        .subnetId(request.subnetId())
+                        .natGatewayAddresses(address)
+                        .build();
+        edit.create(
+                Resource.of(id, gateway)
+                        .withReferences(
+                                List.of(
+                                        SUBNETS.reference(request.subnetId()),
+                                        ADDRESSES.reference(allocation))));
     }
 
     private static void delete(Edit edit, DeleteNatGatewayRequest request) {
@@ -81,6 +157,9 @@ final class NatGateways {
         NatGatewayAddress held = edit.model(NAT_GATEWAYS, id).natGatewayAddresses().getFirst();
         edit.delete(NAT_GATEWAYS, id);
         edit.delete(INTERFACES, held.networkInterfaceId());
-        edit.update(ADDRESSES, held.allocationId(), address -> Address.builder().publicIp(address.publicIp()).build());
+        edit.update(
+                ADDRESSES,
+                held.allocationId(),
+                address -> Address.builder().publicIp(address.publicIp()).build());
     }
 }

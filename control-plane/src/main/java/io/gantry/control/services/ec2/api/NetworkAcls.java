@@ -40,111 +40,266 @@ import software.amazon.awssdk.services.ec2.model.RuleAction;
  */
 final class NetworkAcls {
     private static final int MAX_ENTRIES = 82;
-    private static final String ENTRY_MEMBERS = "NetworkAclId! RuleNumber! Egress! Protocol! RuleAction! CidrBlock Ipv6CidrBlock PortRange IcmpTypeCode";
+    private static final String ENTRY_MEMBERS =
+            "NetworkAclId! RuleNumber! Egress! Protocol! RuleAction! CidrBlock Ipv6CidrBlock PortRange IcmpTypeCode";
 
-    private static final Listing<NetworkAcl, NetworkAcl> LISTING = new Listing<>(NETWORK_ACLS, NetworkAcls::render,
-            new Filters<NetworkAcl>("network-acl-id", NetworkAcl::networkAclId, NetworkAcl::tags)
-                    .on("vpc-id", NetworkAcl::vpcId)
-                    .on("default", NetworkAcl::isDefault)
-                    .on("owner-id", NetworkAcl::ownerId)
-                    .any("association.subnet-id", NetworkAcl::associations, NetworkAclAssociation::subnetId)
-                    .any("association.association-id", NetworkAcl::associations, NetworkAclAssociation::networkAclAssociationId)
-                    .any("entry.rule-number", NetworkAcl::entries, NetworkAclEntry::ruleNumber)
-                    .any("entry.egress", NetworkAcl::entries, NetworkAclEntry::egress));
+    private static final Listing<NetworkAcl, NetworkAcl> LISTING =
+            new Listing<>(
+                    NETWORK_ACLS,
+                    NetworkAcls::render,
+                    new Filters<NetworkAcl>(
+                                    "network-acl-id", NetworkAcl::networkAclId, NetworkAcl::tags)
+                            .on("vpc-id", NetworkAcl::vpcId)
+                            .on("default", NetworkAcl::isDefault)
+                            .on("owner-id", NetworkAcl::ownerId)
+                            .any(
+                                    "association.subnet-id",
+                                    NetworkAcl::associations,
+                                    NetworkAclAssociation::subnetId)
+                            .any(
+                                    "association.association-id",
+                                    NetworkAcl::associations,
+                                    NetworkAclAssociation::networkAclAssociationId)
+                            .any(
+                                    "entry.rule-number",
+                                    NetworkAcl::entries,
+                                    NetworkAclEntry::ruleNumber)
+                            .any("entry.egress", NetworkAcl::entries, NetworkAclEntry::egress));
 
     private NetworkAcls() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.creates(CreateNetworkAclRequest.class, "VpcId!", "acl", (edit, request, id) -> edit.create(VpcRows.networkAcl(id, edit.scope().get(VPCS, request.vpcId()).id(), false)),
-                (scope, id) -> CreateNetworkAclResponse.builder().networkAcl(LISTING.one(scope, id)).build());
-        ec2.writes(DeleteNetworkAclRequest.class, "NetworkAclId!", NetworkAcls::delete, DeleteNetworkAclResponse.builder().build());
-        ec2.reads(DescribeNetworkAclsRequest.class, "NetworkAclIds", (scope, request) -> {
-            var page = LISTING.page(scope, request, request.networkAclIds());
-            return DescribeNetworkAclsResponse.builder().networkAcls(page.rows()).nextToken(page.nextToken()).build();
-        });
-        ec2.writes(CreateNetworkAclEntryRequest.class, ENTRY_MEMBERS, (edit, request) -> addEntry(edit, request.networkAclId(), entry(request)), CreateNetworkAclEntryResponse.builder().build());
-        ec2.writes(ReplaceNetworkAclEntryRequest.class, ENTRY_MEMBERS, (edit, request) -> {
-            removeEntry(edit, request.networkAclId(), request.ruleNumber(), request.egress());
-            addEntry(edit, request.networkAclId(), entry(request));
-        }, ReplaceNetworkAclEntryResponse.builder().build());
-        ec2.writes(DeleteNetworkAclEntryRequest.class, "NetworkAclId! RuleNumber! Egress!", (edit, request) -> removeEntry(edit, request.networkAclId(), request.ruleNumber(), request.egress()), DeleteNetworkAclEntryResponse.builder().build());
-        ec2.writes(ReplaceNetworkAclAssociationRequest.class, "AssociationId! NetworkAclId!", NetworkAcls::replaceAssociation, (_, ids) -> ReplaceNetworkAclAssociationResponse.builder().newAssociationId(ids.getFirst()).build());
+        ec2.creates(
+                CreateNetworkAclRequest.class,
+                "VpcId!",
+                "acl",
+                (edit, request, id) ->
+                        edit.create(
+                                VpcRows.networkAcl(
+                                        id, edit.scope().get(VPCS, request.vpcId()).id(), false)),
+                (scope, id) ->
+                        CreateNetworkAclResponse.builder()
+                                .networkAcl(LISTING.one(scope, id))
+                                .build());
+        ec2.writes(
+                DeleteNetworkAclRequest.class,
+                "NetworkAclId!",
+                NetworkAcls::delete,
+                DeleteNetworkAclResponse.builder().build());
+        ec2.reads(
+                DescribeNetworkAclsRequest.class,
+                "NetworkAclIds",
+                (scope, request) -> {
+                    var page = LISTING.page(scope, request, request.networkAclIds());
+                    return DescribeNetworkAclsResponse.builder()
+                            .networkAcls(page.rows())
+                            .nextToken(page.nextToken())
+                            .build();
+                });
+        ec2.writes(
+                CreateNetworkAclEntryRequest.class,
+                ENTRY_MEMBERS,
+                (edit, request) -> addEntry(edit, request.networkAclId(), entry(request)),
+                CreateNetworkAclEntryResponse.builder().build());
+        ec2.writes(
+                ReplaceNetworkAclEntryRequest.class,
+                ENTRY_MEMBERS,
+                (edit, request) -> {
+                    removeEntry(
+                            edit, request.networkAclId(), request.ruleNumber(), request.egress());
+                    addEntry(edit, request.networkAclId(), entry(request));
+                },
+                ReplaceNetworkAclEntryResponse.builder().build());
+        ec2.writes(
+                DeleteNetworkAclEntryRequest.class,
+                "NetworkAclId! RuleNumber! Egress!",
+                (edit, request) ->
+                        removeEntry(
+                                edit,
+                                request.networkAclId(),
+                                request.ruleNumber(),
+                                request.egress()),
+                DeleteNetworkAclEntryResponse.builder().build());
+        ec2.writes(
+                ReplaceNetworkAclAssociationRequest.class,
+                "AssociationId! NetworkAclId!",
+                NetworkAcls::replaceAssociation,
+                (_, ids) ->
+                        ReplaceNetworkAclAssociationResponse.builder()
+                                .newAssociationId(ids.getFirst())
+                                .build());
     }
 
     private static void delete(Edit edit, DeleteNetworkAclRequest request) {
         String id = request.networkAclId();
         NetworkAcl acl = edit.model(NETWORK_ACLS, id);
-        Ec2Errors.require(!acl.isDefault(), "InvalidParameterValue", "cannot delete default network ACL " + id);
-        Ec2Errors.require(acl.associations().isEmpty(), "DependencyViolation", "The networkAcl '" + id + "' has dependencies and cannot be deleted.");
+        Ec2Errors.require(
+                !acl.isDefault(),
+                "InvalidParameterValue",
+                "cannot delete default network ACL " + id);
+        Ec2Errors.require(
+                acl.associations().isEmpty(),
+                "DependencyViolation",
+                "The networkAcl '" + id + "' has dependencies and cannot be deleted.");
         edit.delete(NETWORK_ACLS, id);
     }
 
     private static NetworkAclEntry entry(SdkPojo request) {
         String ipv4 = Members.get(request, "CidrBlock", String.class);
         String ipv6 = Members.get(request, "Ipv6CidrBlock", String.class);
-        Ec2Errors.require((ipv4 == null) != (ipv6 == null), "InvalidParameterCombination", "The request must contain exactly one of CidrBlock and Ipv6CidrBlock.");
-        if (!"allow".equals(Members.get(request, "RuleAction", String.class)) || !"-1".equals(Members.get(request, "Protocol", String.class)) || (ipv4 != null && Ec2Errors.cidr(ipv4).prefix() != 0)) {
-            throw Ec2Errors.unsupported("Gantry does not enforce network ACLs, so an entry must allow all protocols for 0.0.0.0/0. Use security groups to restrict traffic.");
+        Ec2Errors.require(
+                (ipv4 == null) != (ipv6 == null),
+                "InvalidParameterCombination",
+                "The request must contain exactly one of CidrBlock and Ipv6CidrBlock.");
+        if (!"allow".equals(Members.get(request, "RuleAction", String.class))
+                || !"-1".equals(Members.get(request, "Protocol", String.class))
+                || (ipv4 != null && Ec2Errors.cidr(ipv4).prefix() != 0)) {
+            throw Ec2Errors.unsupported(
+                    "Gantry does not enforce network ACLs, so an entry must allow all protocols for 0.0.0.0/0. Use security groups to restrict traffic.");
         }
-        return NetworkAclEntry.builder().ruleNumber(Members.get(request, "RuleNumber", Integer.class)).egress(Members.get(request, "Egress", Boolean.class))
-                .ruleAction(RuleAction.ALLOW).protocol("-1").cidrBlock(ipv4 == null ? null : Cidr.ANYWHERE).ipv6CidrBlock(ipv6 == null ? null : Permissions.ipv6(ipv6)).build();
+        return NetworkAclEntry.builder()
+                .ruleNumber(Members.get(request, "RuleNumber", Integer.class))
+                .egress(Members.get(request, "Egress", Boolean.class))
+                .ruleAction(RuleAction.ALLOW)
+                .protocol("-1")
+                .cidrBlock(ipv4 == null ? null : Cidr.ANYWHERE)
+                .ipv6CidrBlock(ipv6 == null ? null : Permissions.ipv6(ipv6))
+                .build();
     }
 
     private static Predicate<NetworkAclEntry> numbered(int number, boolean egress) {
-        Ec2Errors.require(number >= 1 && number < VpcRows.FINAL_ACL_ENTRY, "InvalidParameterValue", "RuleNumber must be from 1 to 32766.");
+        Ec2Errors.require(
+                number >= 1 && number < VpcRows.FINAL_ACL_ENTRY,
+                "InvalidParameterValue",
+                "RuleNumber must be from 1 to 32766.");
         return entry -> entry.ruleNumber() == number && entry.egress() == egress;
     }
 
     private static void addEntry(Edit edit, String id, NetworkAclEntry added) {
-        edit.update(NETWORK_ACLS, id, acl -> {
-            Ec2Errors.require(acl.entries().stream().noneMatch(numbered(added.ruleNumber(), added.egress())), "NetworkAclEntryAlreadyExists", "The network acl entry identified by " + added.ruleNumber() + " already exists.");
-            Ec2Errors.require(acl.entries().size() < MAX_ENTRIES, "NetworkAclEntryLimitExceeded", "The maximum number of network acl entries has been reached.");
-            return acl.toBuilder().entries(Edit.plus(acl.entries(), added).stream().sorted(Comparator.comparing(NetworkAclEntry::ruleNumber)).toList()).build();
-        });
+        edit.update(
+                NETWORK_ACLS,
+                id,
+                acl -> {
+                    Ec2Errors.require(
+                            acl.entries().stream()
+                                    .noneMatch(numbered(added.ruleNumber(), added.egress())),
+                            "NetworkAclEntryAlreadyExists",
+                            "The network acl entry identified by "
+                                    + added.ruleNumber()
+                                    + " already exists.");
+                    Ec2Errors.require(
+                            acl.entries().size() < MAX_ENTRIES,
+                            "NetworkAclEntryLimitExceeded",
+                            "The maximum number of network acl entries has been reached.");
+                    return acl.toBuilder()
+                            .entries(
+                                    Edit.plus(acl.entries(), added).stream()
+                                            .sorted(
+                                                    Comparator.comparing(
+                                                            NetworkAclEntry::ruleNumber))
+                                            .toList())
+                            .build();
+                });
     }
 
     private static void removeEntry(Edit edit, String id, int number, boolean egress) {
-        edit.update(NETWORK_ACLS, id, acl -> {
-            Ec2Errors.require(acl.entries().stream().anyMatch(numbered(number, egress)), "InvalidNetworkAclEntry.NotFound", "The network acl entry identified by " + number + " does not exist.");
-            return acl.toBuilder().entries(Edit.minus(acl.entries(), numbered(number, egress))).build();
-        });
+        edit.update(
+                NETWORK_ACLS,
+                id,
+                acl -> {
+                    Ec2Errors.require(
+                            acl.entries().stream().anyMatch(numbered(number, egress)),
+                            "InvalidNetworkAclEntry.NotFound",
+                            "The network acl entry identified by " + number + " does not exist.");
+                    return acl.toBuilder()
+                            .entries(Edit.minus(acl.entries(), numbered(number, egress)))
+                            .build();
+                });
     }
 
     private static void replaceAssociation(Edit edit, ReplaceNetworkAclAssociationRequest request) {
         Scope scope = edit.scope();
         String id = request.networkAclId();
         NetworkAcl target = edit.model(NETWORK_ACLS, id);
-        String subnetId = scope.inVpc(NETWORK_ACLS, target.vpcId()).flatMap(row -> render(scope, row).associations().stream())
-                .filter(link -> link.networkAclAssociationId().equals(request.associationId()))
-                .findFirst()
-                .orElseThrow(() -> AwsErrors.of("InvalidAssociationID.NotFound", "The association ID '" + request.associationId() + "' does not exist in " + target.vpcId()))
-                .subnetId();
+        String subnetId =
+                scope.inVpc(NETWORK_ACLS, target.vpcId())
+                        .flatMap(row -> render(scope, row).associations().stream())
+                        .filter(
+                                link ->
+                                        link.networkAclAssociationId()
+                                                .equals(request.associationId()))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        AwsErrors.of(
+                                                "InvalidAssociationID.NotFound",
+                                                "The association ID '"
+                                                        + request.associationId()
+                                                        + "' does not exist in "
+                                                        + target.vpcId()))
+                        .subnetId();
         disassociate(edit, target.vpcId(), subnetId);
         NetworkAclAssociation added = association(id, subnetId);
         edit.result(added.networkAclAssociationId());
         if (!target.isDefault()) {
-            edit.update(NETWORK_ACLS, id, acl -> acl.toBuilder().associations(Edit.plus(acl.associations(), added)).build());
+            edit.update(
+                    NETWORK_ACLS,
+                    id,
+                    acl ->
+                            acl.toBuilder()
+                                    .associations(Edit.plus(acl.associations(), added))
+                                    .build());
         }
     }
 
     /** Returns a subnet to the default ACL. */
     static void disassociate(Edit edit, String vpcId, String subnetId) {
         Predicate<NetworkAclAssociation> matching = link -> link.subnetId().equals(subnetId);
-        edit.scope().inVpc(NETWORK_ACLS, vpcId).filter(row -> row.model().associations().stream().anyMatch(matching))
-                .forEach(row -> edit.update(NETWORK_ACLS, row.id(), acl -> acl.toBuilder().associations(Edit.minus(acl.associations(), matching)).build()));
+        edit.scope()
+                .inVpc(NETWORK_ACLS, vpcId)
+                .filter(row -> row.model().associations().stream().anyMatch(matching))
+                .forEach(
+                        row ->
+                                edit.update(
+                                        NETWORK_ACLS,
+                                        row.id(),
+                                        acl ->
+                                                acl.toBuilder()
+                                                        .associations(
+                                                                Edit.minus(
+                                                                        acl.associations(),
+                                                                        matching))
+                                                        .build()));
     }
 
     private static NetworkAclAssociation association(String aclId, String subnetId) {
-        return NetworkAclAssociation.builder().networkAclAssociationId(Ec2Ids.derive("aclassoc", aclId + subnetId)).networkAclId(aclId).subnetId(subnetId).build();
+        return NetworkAclAssociation.builder()
+                .networkAclAssociationId(Ec2Ids.derive("aclassoc", aclId + subnetId))
+                .networkAclId(aclId)
+                .subnetId(subnetId)
+                .build();
     }
 
     private static NetworkAcl render(Scope scope, Resource<NetworkAcl> row) {
         String vpcId = row.model().vpcId();
         List<NetworkAclAssociation> associations = row.model().associations();
         if (row.model().isDefault()) {
-            Set<String> elsewhere = scope.inVpc(NETWORK_ACLS, vpcId).flatMap(acl -> acl.model().associations().stream()).map(NetworkAclAssociation::subnetId).collect(Collectors.toSet());
-            associations = scope.inVpc(SUBNETS, vpcId).filter(subnet -> !elsewhere.contains(subnet.id())).map(subnet -> association(row.id(), subnet.id())).toList();
+            Set<String> elsewhere =
+                    scope.inVpc(NETWORK_ACLS, vpcId)
+                            .flatMap(acl -> acl.model().associations().stream())
+                            .map(NetworkAclAssociation::subnetId)
+                            .collect(Collectors.toSet());
+            associations =
+                    scope.inVpc(SUBNETS, vpcId)
+                            .filter(subnet -> !elsewhere.contains(subnet.id()))
+                            .map(subnet -> association(row.id(), subnet.id()))
+                            .toList();
         }
-        return row.model().toBuilder().networkAclId(row.id()).ownerId(scope.account()).associations(List.copyOf(associations)).tags(Tags.of(row)).build();
+        return row.model().toBuilder()
+                .networkAclId(row.id())
+                .ownerId(scope.account())
+                .associations(List.copyOf(associations))
+                .tags(Tags.of(row))
+                .build();
     }
 }

@@ -19,24 +19,61 @@ import software.amazon.awssdk.services.ec2.model.SecurityGroup;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 import software.amazon.awssdk.services.ec2.model.UserIdGroupPair;
 
-/** Converts between the permissions of requests, which have many peers, and rules, which have one. */
+/**
+ * Converts between the permissions of requests, which have many peers, and rules, which have one.
+ */
 final class Permissions {
     private static final int MAX_PORT = 65_535;
     private static final int MAX_BYTE = 255;
-    private static final Map<String, String> PROTOCOL_NAMES = Map.of("all", "-1", "1", "icmp", "6", "tcp", "17", "udp", "58", "icmpv6");
+    private static final Map<String, String> PROTOCOL_NAMES =
+            Map.of("all", "-1", "1", "icmp", "6", "tcp", "17", "udp", "58", "icmpv6");
 
     private Permissions() {}
 
     /** Validates a permission and returns its rules in canonical form. */
-    static List<SecurityGroupRule> split(Scope scope, Resource<SecurityGroup> group, boolean egress, IpPermission permission) {
+    static List<SecurityGroupRule> split(
+            Scope scope, Resource<SecurityGroup> group, boolean egress, IpPermission permission) {
         if (!permission.prefixListIds().isEmpty()) {
             throw Ec2Errors.unsupported("Gantry does not support prefix lists.");
         }
-        SecurityGroupRule traffic = traffic(permission).groupId(group.id()).isEgress(egress).build();
+        SecurityGroupRule traffic =
+                traffic(permission).groupId(group.id()).isEgress(egress).build();
         var rules = new ArrayList<SecurityGroupRule>();
-        permission.ipRanges().forEach(range -> rules.add(described(traffic, range.description()).cidrIpv4(Ec2Errors.cidr(String.valueOf(range.cidrIp())).toString()).build()));
-        permission.ipv6Ranges().forEach(range -> rules.add(described(traffic, range.description()).cidrIpv6(ipv6(String.valueOf(range.cidrIpv6()))).build()));
-        permission.userIdGroupPairs().forEach(pair -> rules.add(described(traffic, pair.description()).referencedGroupInfo(peer -> peer.groupId(peerOf(scope, group.model().vpcId(), pair))).build()));
+        permission
+                .ipRanges()
+                .forEach(
+                        range ->
+                                rules.add(
+                                        described(traffic, range.description())
+                                                .cidrIpv4(
+                                                        Ec2Errors.cidr(
+                                                                        String.valueOf(
+                                                                                range.cidrIp()))
+                                                                .toString())
+                                                .build()));
+        permission
+                .ipv6Ranges()
+                .forEach(
+                        range ->
+                                rules.add(
+                                        described(traffic, range.description())
+                                                .cidrIpv6(ipv6(String.valueOf(range.cidrIpv6())))
+                                                .build()));
+        permission
+                .userIdGroupPairs()
+                .forEach(
+                        pair ->
+                                rules.add(
+                                        described(traffic, pair.description())
+                                                .referencedGroupInfo(
+                                                        peer ->
+                                                                peer.groupId(
+                                                                        peerOf(
+                                                                                scope,
+                                                                                group.model()
+                                                                                        .vpcId(),
+                                                                                pair)))
+                                                .build()));
         if (rules.isEmpty()) {
             throw Ec2Errors.missing("IpRanges, Ipv6Ranges or UserIdGroupPairs");
         }
@@ -44,7 +81,8 @@ final class Permissions {
     }
 
     /** A copy of a rule with another description. */
-    static SecurityGroupRule.Builder described(SecurityGroupRule rule, @Nullable String description) {
+    static SecurityGroupRule.Builder described(
+            SecurityGroupRule rule, @Nullable String description) {
         String text = Objects.requireNonNullElse(description, "");
         SecurityGroups.validateText("rule description", text);
         return rule.toBuilder().description(text.isEmpty() ? null : text);
@@ -58,15 +96,29 @@ final class Permissions {
     private static SecurityGroupRule.Builder traffic(IpPermission permission) {
         String given = String.valueOf(permission.ipProtocol()).toLowerCase(Locale.ROOT);
         String protocol = PROTOCOL_NAMES.getOrDefault(given, given);
-        if (!PROTOCOL_NAMES.containsValue(protocol) && !(protocol.matches("0|[1-9][0-9]{0,2}") && Integer.parseInt(protocol) <= MAX_BYTE)) {
-            throw Ec2Errors.invalid("Invalid value '" + given + "' for IP protocol. Unknown protocol.");
+        if (!PROTOCOL_NAMES.containsValue(protocol)
+                && !(protocol.matches("0|[1-9][0-9]{0,2}")
+                        && Integer.parseInt(protocol) <= MAX_BYTE)) {
+            throw Ec2Errors.invalid(
+                    "Invalid value '" + given + "' for IP protocol. Unknown protocol.");
         }
         var rule = SecurityGroupRule.builder().ipProtocol(protocol);
         int from = Objects.requireNonNullElse(permission.fromPort(), -1);
         int to = Objects.requireNonNullElse(permission.toPort(), -1);
         switch (protocol) {
-            case "tcp", "udp" -> Ec2Errors.require(from >= 0 && from <= to && to <= MAX_PORT, "InvalidParameterValue", "TCP and UDP need FromPort and ToPort, in ascending order from 0 to " + MAX_PORT);
-            case "icmp", "icmpv6" -> Ec2Errors.require(Math.min(from, to) >= -1 && Math.max(from, to) <= MAX_BYTE && (from != -1 || to == -1), "InvalidParameterValue", "The ICMP type and code must be from -1 to 255, and type -1 needs code -1.");
+            case "tcp", "udp" ->
+                    Ec2Errors.require(
+                            from >= 0 && from <= to && to <= MAX_PORT,
+                            "InvalidParameterValue",
+                            "TCP and UDP need FromPort and ToPort, in ascending order from 0 to "
+                                    + MAX_PORT);
+            case "icmp", "icmpv6" ->
+                    Ec2Errors.require(
+                            Math.min(from, to) >= -1
+                                    && Math.max(from, to) <= MAX_BYTE
+                                    && (from != -1 || to == -1),
+                            "InvalidParameterValue",
+                            "The ICMP type and code must be from -1 to 255, and type -1 needs code -1.");
             default -> {
                 return rule.fromPort(-1).toPort(-1);
             }
@@ -76,7 +128,10 @@ final class Permissions {
 
     static String ipv6(String cidr) {
         String message = "Value (" + cidr + ") is not a valid IPv6 CIDR block.";
-        Ec2Errors.require(cidr.matches("[0-9a-fA-F:]{2,39}/(12[0-8]|1[01][0-9]|[1-9]?[0-9])"), "InvalidParameterValue", message);
+        Ec2Errors.require(
+                cidr.matches("[0-9a-fA-F:]{2,39}/(12[0-8]|1[01][0-9]|[1-9]?[0-9])"),
+                "InvalidParameterValue",
+                message);
         try {
             var _ = Inet6Address.ofLiteral(cidr.substring(0, cidr.indexOf('/')));
         } catch (IllegalArgumentException malformed) {
@@ -86,28 +141,77 @@ final class Permissions {
     }
 
     private static String peerOf(Scope scope, String vpcId, UserIdGroupPair pair) {
-        Resource<SecurityGroup> peer = pair.groupId() == null ? SecurityGroups.byName(scope, vpcId, String.valueOf(pair.groupName())) : scope.get(GROUPS, pair.groupId());
-        Ec2Errors.require(peer.model().vpcId().equals(vpcId), "InvalidGroup.NotFound", "You have specified two resources that belong to different networks.");
+        Resource<SecurityGroup> peer =
+                pair.groupId() == null
+                        ? SecurityGroups.byName(scope, vpcId, String.valueOf(pair.groupName()))
+                        : scope.get(GROUPS, pair.groupId());
+        Ec2Errors.require(
+                peer.model().vpcId().equals(vpcId),
+                "InvalidGroup.NotFound",
+                "You have specified two resources that belong to different networks.");
         return peer.id();
     }
 
     /** One permission for each protocol and port range. */
     static List<IpPermission> group(List<SecurityGroupRule> rules, String account) {
         return rules.stream()
-                .collect(Collectors.groupingBy(rule -> rule.ipProtocol() + ' ' + rule.fromPort() + ' ' + rule.toPort(), TreeMap::new, Collectors.toList()))
-                .values().stream().map(same -> permission(same, account)).toList();
+                .collect(
+                        Collectors.groupingBy(
+                                rule ->
+                                        rule.ipProtocol()
+                                                + ' '
+                                                + rule.fromPort()
+                                                + ' '
+                                                + rule.toPort(),
+                                TreeMap::new,
+                                Collectors.toList()))
+                .values()
+                .stream()
+                .map(same -> permission(same, account))
+                .toList();
     }
 
     private static IpPermission permission(List<SecurityGroupRule> rules, String account) {
         SecurityGroupRule first = rules.getFirst();
-        var permission = IpPermission.builder().ipProtocol(first.ipProtocol()).prefixListIds(List.of());
+        var permission =
+                IpPermission.builder().ipProtocol(first.ipProtocol()).prefixListIds(List.of());
         if (Character.isLetter(first.ipProtocol().charAt(0))) {
             permission.fromPort(first.fromPort()).toPort(first.toPort());
         }
         return permission
-                .ipRanges(rules.stream().filter(rule -> rule.cidrIpv4() != null).map(rule -> IpRange.builder().cidrIp(rule.cidrIpv4()).description(rule.description()).build()).toList())
-                .ipv6Ranges(rules.stream().filter(rule -> rule.cidrIpv6() != null).map(rule -> Ipv6Range.builder().cidrIpv6(rule.cidrIpv6()).description(rule.description()).build()).toList())
-                .userIdGroupPairs(rules.stream().filter(rule -> rule.referencedGroupInfo() != null).map(rule -> UserIdGroupPair.builder().userId(account).groupId(rule.referencedGroupInfo().groupId()).description(rule.description()).build()).toList())
+                .ipRanges(
+                        rules.stream()
+                                .filter(rule -> rule.cidrIpv4() != null)
+                                .map(
+                                        rule ->
+                                                IpRange.builder()
+                                                        .cidrIp(rule.cidrIpv4())
+                                                        .description(rule.description())
+                                                        .build())
+                                .toList())
+                .ipv6Ranges(
+                        rules.stream()
+                                .filter(rule -> rule.cidrIpv6() != null)
+                                .map(
+                                        rule ->
+                                                Ipv6Range.builder()
+                                                        .cidrIpv6(rule.cidrIpv6())
+                                                        .description(rule.description())
+                                                        .build())
+                                .toList())
+                .userIdGroupPairs(
+                        rules.stream()
+                                .filter(rule -> rule.referencedGroupInfo() != null)
+                                .map(
+                                        rule ->
+                                                UserIdGroupPair.builder()
+                                                        .userId(account)
+                                                        .groupId(
+                                                                rule.referencedGroupInfo()
+                                                                        .groupId())
+                                                        .description(rule.description())
+                                                        .build())
+                                .toList())
                 .build();
     }
 }

@@ -29,49 +29,117 @@ import software.amazon.awssdk.services.ec2.model.RouteTableAssociationStateCode;
 
 /** Serves the operations on route tables and their associations. */
 final class RouteTables {
-    private static final RouteTableAssociationState ASSOCIATED = RouteTableAssociationState.builder().state(RouteTableAssociationStateCode.ASSOCIATED).build();
+    private static final RouteTableAssociationState ASSOCIATED =
+            RouteTableAssociationState.builder()
+                    .state(RouteTableAssociationStateCode.ASSOCIATED)
+                    .build();
 
-    private static final Listing<RouteTable, RouteTable> LISTING = new Listing<>(ROUTE_TABLES, RouteTables::render,
-            new Filters<RouteTable>("route-table-id", RouteTable::routeTableId, RouteTable::tags)
-                    .on("vpc-id", RouteTable::vpcId)
-                    .on("owner-id", RouteTable::ownerId)
-                    .any("association.main", RouteTable::associations, RouteTableAssociation::main)
-                    .any("association.subnet-id", RouteTable::associations, RouteTableAssociation::subnetId)
-                    .any("association.route-table-id", RouteTable::associations, RouteTableAssociation::routeTableId)
-                    .any("association.route-table-association-id", RouteTable::associations, RouteTableAssociation::routeTableAssociationId)
-                    .any("route.destination-cidr-block", RouteTable::routes, Route::destinationCidrBlock)
-                    .any("route.gateway-id", RouteTable::routes, Route::gatewayId)
-                    .any("route.nat-gateway-id", RouteTable::routes, Route::natGatewayId)
-                    .any("route.state", RouteTable::routes, Route::stateAsString));
+    private static final Listing<RouteTable, RouteTable> LISTING =
+            new Listing<>(
+                    ROUTE_TABLES,
+                    RouteTables::render,
+                    new Filters<RouteTable>(
+                                    "route-table-id", RouteTable::routeTableId, RouteTable::tags)
+                            .on("vpc-id", RouteTable::vpcId)
+                            .on("owner-id", RouteTable::ownerId)
+                            .any(
+                                    "association.main",
+                                    RouteTable::associations,
+                                    RouteTableAssociation::main)
+                            .any(
+                                    "association.subnet-id",
+                                    RouteTable::associations,
+                                    RouteTableAssociation::subnetId)
+                            .any(
+                                    "association.route-table-id",
+                                    RouteTable::associations,
+                                    RouteTableAssociation::routeTableId)
+                            .any(
+                                    "association.route-table-association-id",
+                                    RouteTable::associations,
+                                    RouteTableAssociation::routeTableAssociationId)
+                            .any(
+                                    "route.destination-cidr-block",
+                                    RouteTable::routes,
+                                    Route::destinationCidrBlock)
+                            .any("route.gateway-id", RouteTable::routes, Route::gatewayId)
+                            .any("route.nat-gateway-id", RouteTable::routes, Route::natGatewayId)
+                            .any("route.state", RouteTable::routes, Route::stateAsString));
 
     private RouteTables() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.creates(CreateRouteTableRequest.class, "VpcId!", "rtb",
-                (edit, request, id) -> edit.create(VpcRows.inVpc(edit.scope().get(VPCS, request.vpcId()).id(), id, RouteTable.builder().vpcId(request.vpcId()).build())),
-                (scope, id) -> CreateRouteTableResponse.builder().routeTable(LISTING.one(scope, id)).build());
-        ec2.writes(DeleteRouteTableRequest.class, "RouteTableId!", RouteTables::delete, DeleteRouteTableResponse.builder().build());
-        ec2.reads(DescribeRouteTablesRequest.class, "RouteTableIds", (scope, request) -> {
-            var page = LISTING.page(scope, request, request.routeTableIds());
-            return DescribeRouteTablesResponse.builder().routeTables(page.rows()).nextToken(page.nextToken()).build();
-        });
-        ec2.writes(AssociateRouteTableRequest.class, "RouteTableId! SubnetId!", RouteTables::associate,
-                (_, ids) -> AssociateRouteTableResponse.builder().associationId(ids.getFirst()).associationState(ASSOCIATED).build());
-        ec2.writes(DisassociateRouteTableRequest.class, "AssociationId!", (edit, request) -> {
-            Association old = find(edit.scope(), request.associationId());
-            Ec2Errors.require(!old.link().main(), "InvalidParameterValue", "The main route table cannot be disassociated.");
-            disassociate(edit, old.vpcId(), old.link()::equals);
-        }, DisassociateRouteTableResponse.builder().build());
-        ec2.writes(ReplaceRouteTableAssociationRequest.class, "AssociationId! RouteTableId!", (edit, request) -> {
-            Association old = find(edit.scope(), request.associationId());
-            disassociate(edit, old.vpcId(), old.link()::equals);
-            add(edit, request.routeTableId(), old.vpcId(), old.link().toBuilder());
-        }, (_, ids) -> ReplaceRouteTableAssociationResponse.builder().newAssociationId(ids.getFirst()).associationState(ASSOCIATED).build());
+        ec2.creates(
+                CreateRouteTableRequest.class,
+                "VpcId!",
+                "rtb",
+                (edit, request, id) ->
+                        edit.create(
+                                VpcRows.inVpc(
+                                        edit.scope().get(VPCS, request.vpcId()).id(),
+                                        id,
+                                        RouteTable.builder().vpcId(request.vpcId()).build())),
+                (scope, id) ->
+                        CreateRouteTableResponse.builder()
+                                .routeTable(LISTING.one(scope, id))
+                                .build());
+        ec2.writes(
+                DeleteRouteTableRequest.class,
+                "RouteTableId!",
+                RouteTables::delete,
+                DeleteRouteTableResponse.builder().build());
+        ec2.reads(
+                DescribeRouteTablesRequest.class,
+                "RouteTableIds",
+                (scope, request) -> {
+                    var page = LISTING.page(scope, request, request.routeTableIds());
+                    return DescribeRouteTablesResponse.builder()
+                            .routeTables(page.rows())
+                            .nextToken(page.nextToken())
+                            .build();
+                });
+        ec2.writes(
+                AssociateRouteTableRequest.class,
+                "RouteTableId! SubnetId!",
+                RouteTables::associate,
+                (_, ids) ->
+                        AssociateRouteTableResponse.builder()
+                                .associationId(ids.getFirst())
+                                .associationState(ASSOCIATED)
+                                .build());
+        ec2.writes(
+                DisassociateRouteTableRequest.class,
+                "AssociationId!",
+                (edit, request) -> {
+                    Association old = find(edit.scope(), request.associationId());
+                    Ec2Errors.require(
+                            !old.link().main(),
+                            "InvalidParameterValue",
+                            "The main route table cannot be disassociated.");
+                    disassociate(edit, old.vpcId(), old.link()::equals);
+                },
+                DisassociateRouteTableResponse.builder().build());
+        ec2.writes(
+                ReplaceRouteTableAssociationRequest.class,
+                "AssociationId! RouteTableId!",
+                (edit, request) -> {
+                    Association old = find(edit.scope(), request.associationId());
+                    disassociate(edit, old.vpcId(), old.link()::equals);
+                    add(edit, request.routeTableId(), old.vpcId(), old.link().toBuilder());
+                },
+                (_, ids) ->
+                        ReplaceRouteTableAssociationResponse.builder()
+                                .newAssociationId(ids.getFirst())
+                                .associationState(ASSOCIATED)
+                                .build());
     }
 
     private static void delete(Edit edit, DeleteRouteTableRequest request) {
         String id = request.routeTableId();
-        Ec2Errors.require(edit.model(ROUTE_TABLES, id).associations().isEmpty(), "DependencyViolation", "The routeTable '" + id + "' has dependencies and cannot be deleted.");
+        Ec2Errors.require(
+                edit.model(ROUTE_TABLES, id).associations().isEmpty(),
+                "DependencyViolation",
+                "The routeTable '" + id + "' has dependencies and cannot be deleted.");
         edit.delete(ROUTE_TABLES, id);
     }
 
@@ -80,41 +148,91 @@ final class RouteTables {
         for (Resource<RouteTable> table : edit.scope().inVpc(ROUTE_TABLES, vpcId).toList()) {
             for (RouteTableAssociation link : table.model().associations()) {
                 if (request.subnetId().equals(link.subnetId())) {
-                    Ec2Errors.require(table.id().equals(request.routeTableId()), "Resource.AlreadyAssociated", "The subnet is already associated with route table " + table.id());
+                    Ec2Errors.require(
+                            table.id().equals(request.routeTableId()),
+                            "Resource.AlreadyAssociated",
+                            "The subnet is already associated with route table " + table.id());
                     edit.result(link.routeTableAssociationId());
                     return;
                 }
             }
         }
-        add(edit, request.routeTableId(), vpcId, RouteTableAssociation.builder().main(false).subnetId(request.subnetId()));
+        add(
+                edit,
+                request.routeTableId(),
+                vpcId,
+                RouteTableAssociation.builder().main(false).subnetId(request.subnetId()));
     }
 
-    private static void add(Edit edit, String tableId, String vpcId, RouteTableAssociation.Builder link) {
-        Ec2Errors.require(edit.model(ROUTE_TABLES, tableId).vpcId().equals(vpcId), "InvalidParameterValue", "Route table " + tableId + " does not belong to " + vpcId);
+    private static void add(
+            Edit edit, String tableId, String vpcId, RouteTableAssociation.Builder link) {
+        Ec2Errors.require(
+                edit.model(ROUTE_TABLES, tableId).vpcId().equals(vpcId),
+                "InvalidParameterValue",
+                "Route table " + tableId + " does not belong to " + vpcId);
         RouteTableAssociation added = link.routeTableAssociationId(edit.newId("rtbassoc")).build();
-        edit.update(ROUTE_TABLES, tableId, table -> table.toBuilder().associations(Edit.plus(table.associations(), added)).build());
+        edit.update(
+                ROUTE_TABLES,
+                tableId,
+                table ->
+                        table.toBuilder()
+                                .associations(Edit.plus(table.associations(), added))
+                                .build());
     }
 
     /** Removes the matching associations from the tables of a VPC. */
     static void disassociate(Edit edit, String vpcId, Predicate<RouteTableAssociation> matching) {
-        edit.scope().inVpc(ROUTE_TABLES, vpcId)
+        edit.scope()
+                .inVpc(ROUTE_TABLES, vpcId)
                 .filter(row -> row.model().associations().stream().anyMatch(matching))
-                .forEach(row -> edit.update(ROUTE_TABLES, row.id(), table -> table.toBuilder().associations(Edit.minus(table.associations(), matching)).build()));
+                .forEach(
+                        row ->
+                                edit.update(
+                                        ROUTE_TABLES,
+                                        row.id(),
+                                        table ->
+                                                table.toBuilder()
+                                                        .associations(
+                                                                Edit.minus(
+                                                                        table.associations(),
+                                                                        matching))
+                                                        .build()));
     }
 
     private record Association(String vpcId, RouteTableAssociation link) {}
 
     private static Association find(Scope scope, String id) {
-        return scope.all(ROUTE_TABLES).map(Resource::model)
-                .flatMap(table -> table.associations().stream().map(link -> new Association(table.vpcId(), link)))
+        return scope.all(ROUTE_TABLES)
+                .map(Resource::model)
+                .flatMap(
+                        table ->
+                                table.associations().stream()
+                                        .map(link -> new Association(table.vpcId(), link)))
                 .filter(each -> each.link().routeTableAssociationId().equals(id))
                 .findFirst()
-                .orElseThrow(() -> AwsErrors.of("InvalidAssociationID.NotFound", "The association ID '" + id + "' does not exist"));
+                .orElseThrow(
+                        () ->
+                                AwsErrors.of(
+                                        "InvalidAssociationID.NotFound",
+                                        "The association ID '" + id + "' does not exist"));
     }
 
     private static RouteTable render(Scope scope, Resource<RouteTable> row) {
-        return row.model().toBuilder().routeTableId(row.id()).ownerId(scope.account()).routes(Routes.render(scope, row.model())).propagatingVgws(List.of())
-                .associations(row.model().associations().stream().map(link -> link.toBuilder().routeTableId(row.id()).associationState(ASSOCIATED).build()).toList())
-                .tags(Tags.of(row)).build();
+        return row.model().toBuilder()
+                .routeTableId(row.id())
+                .ownerId(scope.account())
+                .routes(Routes.render(scope, row.model()))
+                .propagatingVgws(List.of())
+                .associations(
+                        row.model().associations().stream()
+                                .map(
+                                        link ->
+                                                link.toBuilder()
+                                                        .routeTableId(row.id())
+                                                        .associationState(ASSOCIATED)
+                                                        .build())
+                                .toList())
+                .tags(Tags.of(row))
+                .build();
     }
 }

@@ -42,10 +42,18 @@ import software.amazon.awssdk.services.ec2.model.UserIdGroupPair;
 /** Serves the operations on the rules of security groups. */
 final class SecurityGroupRules {
     private static final int MAX_RULES_PER_DIRECTION = 1_000;
-    private static final String MEMBERS = "GroupId GroupName IpPermissions IpProtocol FromPort ToPort CidrIp SourceSecurityGroupName SecurityGroupRuleIds SecurityGroupRuleDescriptions";
+    private static final String MEMBERS =
+            "GroupId GroupName IpPermissions IpProtocol FromPort ToPort CidrIp SourceSecurityGroupName SecurityGroupRuleIds SecurityGroupRuleDescriptions";
 
-    private static final Listing<SecurityGroupRule, SecurityGroupRule> LISTING = new Listing<>(RULES, SecurityGroupRules::render,
-            new Filters<SecurityGroupRule>("security-group-rule-id", SecurityGroupRule::securityGroupRuleId, SecurityGroupRule::tags).on("group-id", SecurityGroupRule::groupId));
+    private static final Listing<SecurityGroupRule, SecurityGroupRule> LISTING =
+            new Listing<>(
+                    RULES,
+                    SecurityGroupRules::render,
+                    new Filters<SecurityGroupRule>(
+                                    "security-group-rule-id",
+                                    SecurityGroupRule::securityGroupRuleId,
+                                    SecurityGroupRule::tags)
+                            .on("group-id", SecurityGroupRule::groupId));
 
     private final Edit edit;
     private final SdkPojo request;
@@ -56,23 +64,72 @@ final class SecurityGroupRules {
         this.edit = edit;
         this.request = request;
         this.group = SecurityGroups.named(edit.scope(), request);
-        Ec2State.rulesOf(edit.scope().view(), group.id()).forEach(rule -> idsByIdentity.put(Permissions.identity(rule.model()), rule.id()));
+        Ec2State.rulesOf(edit.scope().view(), group.id())
+                .forEach(rule -> idsByIdentity.put(Permissions.identity(rule.model()), rule.id()));
     }
 
     static void serve(Ec2Operations ec2) {
-        ec2.writes(AuthorizeSecurityGroupIngressRequest.class, MEMBERS, (edit, request) -> new SecurityGroupRules(edit, request).authorize(false),
-                (scope, ids) -> AuthorizeSecurityGroupIngressResponse.builder().returnValue(true).securityGroupRules(ids.stream().map(id -> LISTING.one(scope, id)).toList()).build());
-        ec2.writes(AuthorizeSecurityGroupEgressRequest.class, MEMBERS, (edit, request) -> new SecurityGroupRules(edit, request).authorize(true),
-                (scope, ids) -> AuthorizeSecurityGroupEgressResponse.builder().returnValue(true).securityGroupRules(ids.stream().map(id -> LISTING.one(scope, id)).toList()).build());
-        ec2.writes(RevokeSecurityGroupIngressRequest.class, MEMBERS, (edit, request) -> new SecurityGroupRules(edit, request).revoke(false), RevokeSecurityGroupIngressResponse.builder().returnValue(true).build());
-        ec2.writes(RevokeSecurityGroupEgressRequest.class, MEMBERS, (edit, request) -> new SecurityGroupRules(edit, request).revoke(true), RevokeSecurityGroupEgressResponse.builder().returnValue(true).build());
-        ec2.writes(UpdateSecurityGroupRuleDescriptionsIngressRequest.class, MEMBERS, (edit, request) -> new SecurityGroupRules(edit, request).updateDescriptions(false), UpdateSecurityGroupRuleDescriptionsIngressResponse.builder().returnValue(true).build());
-        ec2.writes(UpdateSecurityGroupRuleDescriptionsEgressRequest.class, MEMBERS, (edit, request) -> new SecurityGroupRules(edit, request).updateDescriptions(true), UpdateSecurityGroupRuleDescriptionsEgressResponse.builder().returnValue(true).build());
-        ec2.writes(ModifySecurityGroupRulesRequest.class, "GroupId! SecurityGroupRules!", (edit, request) -> request.securityGroupRules().forEach(new SecurityGroupRules(edit, request)::modify), ModifySecurityGroupRulesResponse.builder().returnValue(true).build());
-        ec2.reads(DescribeSecurityGroupRulesRequest.class, "SecurityGroupRuleIds", (scope, request) -> {
-            var page = LISTING.page(scope, request, request.securityGroupRuleIds());
-            return DescribeSecurityGroupRulesResponse.builder().securityGroupRules(page.rows()).nextToken(page.nextToken()).build();
-        });
+        ec2.writes(
+                AuthorizeSecurityGroupIngressRequest.class,
+                MEMBERS,
+                (edit, request) -> new SecurityGroupRules(edit, request).authorize(false),
+                (scope, ids) ->
+                        AuthorizeSecurityGroupIngressResponse.builder()
+                                .returnValue(true)
+                                .securityGroupRules(
+                                        ids.stream().map(id -> LISTING.one(scope, id)).toList())
+                                .build());
+        ec2.writes(
+                AuthorizeSecurityGroupEgressRequest.class,
+                MEMBERS,
+                (edit, request) -> new SecurityGroupRules(edit, request).authorize(true),
+                (scope, ids) ->
+                        AuthorizeSecurityGroupEgressResponse.builder()
+                                .returnValue(true)
+                                .securityGroupRules(
+                                        ids.stream().map(id -> LISTING.one(scope, id)).toList())
+                                .build());
+        ec2.writes(
+                RevokeSecurityGroupIngressRequest.class,
+                MEMBERS,
+                (edit, request) -> new SecurityGroupRules(edit, request).revoke(false),
+                RevokeSecurityGroupIngressResponse.builder().returnValue(true).build());
+        ec2.writes(
+                RevokeSecurityGroupEgressRequest.class,
+                MEMBERS,
+                (edit, request) -> new SecurityGroupRules(edit, request).revoke(true),
+                RevokeSecurityGroupEgressResponse.builder().returnValue(true).build());
+        ec2.writes(
+                UpdateSecurityGroupRuleDescriptionsIngressRequest.class,
+                MEMBERS,
+                (edit, request) -> new SecurityGroupRules(edit, request).updateDescriptions(false),
+                UpdateSecurityGroupRuleDescriptionsIngressResponse.builder()
+                        .returnValue(true)
+                        .build());
+        ec2.writes(
+                UpdateSecurityGroupRuleDescriptionsEgressRequest.class,
+                MEMBERS,
+                (edit, request) -> new SecurityGroupRules(edit, request).updateDescriptions(true),
+                UpdateSecurityGroupRuleDescriptionsEgressResponse.builder()
+                        .returnValue(true)
+                        .build());
+        ec2.writes(
+                ModifySecurityGroupRulesRequest.class,
+                "GroupId! SecurityGroupRules!",
+                (edit, request) ->
+                        request.securityGroupRules()
+                                .forEach(new SecurityGroupRules(edit, request)::modify),
+                ModifySecurityGroupRulesResponse.builder().returnValue(true).build());
+        ec2.reads(
+                DescribeSecurityGroupRulesRequest.class,
+                "SecurityGroupRuleIds",
+                (scope, request) -> {
+                    var page = LISTING.page(scope, request, request.securityGroupRuleIds());
+                    return DescribeSecurityGroupRulesResponse.builder()
+                            .securityGroupRules(page.rows())
+                            .nextToken(page.nextToken())
+                            .build();
+                });
     }
 
     private void authorize(boolean egress) {
@@ -81,26 +138,46 @@ final class SecurityGroupRules {
             register(rule, id);
             edit.create(VpcRows.rule(id, rule));
         }
-        Ec2Errors.require(idsByIdentity.keySet().stream().filter(rule -> rule.isEgress() == egress).count() <= MAX_RULES_PER_DIRECTION, "RulesPerSecurityGroupLimitExceeded", "A security group can have at most " + MAX_RULES_PER_DIRECTION + " rules in each direction.");
+        Ec2Errors.require(
+                idsByIdentity.keySet().stream().filter(rule -> rule.isEgress() == egress).count()
+                        <= MAX_RULES_PER_DIRECTION,
+                "RulesPerSecurityGroupLimitExceeded",
+                "A security group can have at most "
+                        + MAX_RULES_PER_DIRECTION
+                        + " rules in each direction.");
     }
 
     private void register(SecurityGroupRule rule, String id) {
         String holder = idsByIdentity.put(Permissions.identity(rule), id);
-        Ec2Errors.require(holder == null, "InvalidPermission.Duplicate", "the specified rule already exists: " + holder);
+        Ec2Errors.require(
+                holder == null,
+                "InvalidPermission.Duplicate",
+                "the specified rule already exists: " + holder);
     }
 
     private void revoke(boolean egress) {
         List<String> ids = Members.list(request, "SecurityGroupRuleIds", String.class);
         ids.forEach(id -> edit.delete(RULES, own(id, egress).id()));
-        if (ids.isEmpty() || !Members.list(request, "IpPermissions", IpPermission.class).isEmpty()) {
+        if (ids.isEmpty()
+                || !Members.list(request, "IpPermissions", IpPermission.class).isEmpty()) {
             requested(egress).forEach(rule -> edit.delete(RULES, idOf(rule)));
         }
     }
 
     private void updateDescriptions(boolean egress) {
-        List<SecurityGroupRuleDescription> updates = Members.list(request, "SecurityGroupRuleDescriptions", SecurityGroupRuleDescription.class);
-        updates.forEach(update -> edit.update(RULES, own(String.valueOf(update.securityGroupRuleId()), egress).id(), rule -> Permissions.described(rule, update.description()).build()));
-        if (updates.isEmpty() || !Members.list(request, "IpPermissions", IpPermission.class).isEmpty()) {
+        List<SecurityGroupRuleDescription> updates =
+                Members.list(
+                        request,
+                        "SecurityGroupRuleDescriptions",
+                        SecurityGroupRuleDescription.class);
+        updates.forEach(
+                update ->
+                        edit.update(
+                                RULES,
+                                own(String.valueOf(update.securityGroupRuleId()), egress).id(),
+                                rule -> Permissions.described(rule, update.description()).build()));
+        if (updates.isEmpty()
+                || !Members.list(request, "IpPermissions", IpPermission.class).isEmpty()) {
             requested(egress).forEach(rule -> edit.update(RULES, idOf(rule), _ -> rule));
         }
     }
@@ -112,9 +189,16 @@ final class SecurityGroupRules {
         if (update.securityGroupRule() == null) {
             throw Ec2Errors.missing("SecurityGroupRule");
         }
-        List<SecurityGroupRule> rules = Permissions.split(edit.scope(), group, egress, permission(update.securityGroupRule()));
-        Ec2Errors.require(rules.size() == 1, "InvalidParameterCombination", "A rule has exactly one of CidrIpv4, CidrIpv6 and ReferencedGroupId.");
-        SecurityGroupRule rule = Permissions.described(rules.getFirst(), update.securityGroupRule().description()).build();
+        List<SecurityGroupRule> rules =
+                Permissions.split(
+                        edit.scope(), group, egress, permission(update.securityGroupRule()));
+        Ec2Errors.require(
+                rules.size() == 1,
+                "InvalidParameterCombination",
+                "A rule has exactly one of CidrIpv4, CidrIpv6 and ReferencedGroupId.");
+        SecurityGroupRule rule =
+                Permissions.described(rules.getFirst(), update.securityGroupRule().description())
+                        .build();
         idsByIdentity.remove(Permissions.identity(row.model()), id);
         register(rule, id);
         edit.put(row.withModel(rule).withReferences(VpcRows.rule(id, rule).references()));
@@ -122,14 +206,19 @@ final class SecurityGroupRules {
 
     /** The rules that the request gives in IpPermissions, or in its own members. */
     private List<SecurityGroupRule> requested(boolean egress) {
-        var permissions = new ArrayList<>(Members.list(request, "IpPermissions", IpPermission.class));
+        var permissions =
+                new ArrayList<>(Members.list(request, "IpPermissions", IpPermission.class));
         if (Members.get(request, "IpProtocol", String.class) != null) {
             permissions.add(permission(request));
         }
         if (permissions.isEmpty()) {
             throw Ec2Errors.missing("IpPermissions");
         }
-        return permissions.stream().flatMap(permission -> Permissions.split(edit.scope(), group, egress, permission).stream()).toList();
+        return permissions.stream()
+                .flatMap(
+                        permission ->
+                                Permissions.split(edit.scope(), group, egress, permission).stream())
+                .toList();
     }
 
     /** Reads a structure that has a protocol, ports and a peer as direct members. */
@@ -138,12 +227,33 @@ final class SecurityGroupRules {
                 .ipProtocol(Members.get(flat, "IpProtocol", String.class))
                 .fromPort(Members.get(flat, "FromPort", Integer.class))
                 .toPort(Members.get(flat, "ToPort", Integer.class))
-                .ipRanges(Stream.concat(text(flat, "CidrIp"), text(flat, "CidrIpv4")).map(cidr -> IpRange.builder().cidrIp(cidr).build()).toList())
-                .ipv6Ranges(text(flat, "CidrIpv6").map(cidr -> Ipv6Range.builder().cidrIpv6(cidr).build()).toList())
-                .prefixListIds(text(flat, "PrefixListId").map(id -> PrefixListId.builder().prefixListId(id).build()).toList())
-                .userIdGroupPairs(Stream.concat(
-                        text(flat, "ReferencedGroupId").map(id -> UserIdGroupPair.builder().groupId(id).build()),
-                        text(flat, "SourceSecurityGroupName").map(name -> UserIdGroupPair.builder().groupName(name).build())).toList())
+                .ipRanges(
+                        Stream.concat(text(flat, "CidrIp"), text(flat, "CidrIpv4"))
+                                .map(cidr -> IpRange.builder().cidrIp(cidr).build())
+                                .toList())
+                .ipv6Ranges(
+                        text(flat, "CidrIpv6")
+                                .map(cidr -> Ipv6Range.builder().cidrIpv6(cidr).build())
+                                .toList())
+                .prefixListIds(
+                        text(flat, "PrefixListId")
+                                .map(id -> PrefixListId.builder().prefixListId(id).build())
+                                .toList())
+                .userIdGroupPairs(
+                        Stream.concat(
+                                        text(flat, "ReferencedGroupId")
+                                                .map(
+                                                        id ->
+                                                                UserIdGroupPair.builder()
+                                                                        .groupId(id)
+                                                                        .build()),
+                                        text(flat, "SourceSecurityGroupName")
+                                                .map(
+                                                        name ->
+                                                                UserIdGroupPair.builder()
+                                                                        .groupName(name)
+                                                                        .build()))
+                                .toList())
                 .build();
     }
 
@@ -154,7 +264,9 @@ final class SecurityGroupRules {
     private String idOf(SecurityGroupRule rule) {
         String id = idsByIdentity.get(Permissions.identity(rule));
         if (id == null) {
-            throw AwsErrors.of("InvalidPermission.NotFound", "The specified rule does not exist in this security group.");
+            throw AwsErrors.of(
+                    "InvalidPermission.NotFound",
+                    "The specified rule does not exist in this security group.");
         }
         return id;
     }
@@ -168,8 +280,18 @@ final class SecurityGroupRules {
     }
 
     private static SecurityGroupRule render(Scope scope, Resource<SecurityGroupRule> row) {
-        var rule = row.model().toBuilder().securityGroupRuleId(row.id()).groupOwnerId(scope.account()).securityGroupRuleArn(scope.context().arn("ec2", "security-group-rule/" + row.id())).tags(Tags.of(row));
+        var rule =
+                row.model().toBuilder()
+                        .securityGroupRuleId(row.id())
+                        .groupOwnerId(scope.account())
+                        .securityGroupRuleArn(
+                                scope.context().arn("ec2", "security-group-rule/" + row.id()))
+                        .tags(Tags.of(row));
         ReferencedSecurityGroup peer = row.model().referencedGroupInfo();
-        return (peer == null ? rule : rule.referencedGroupInfo(peer.toBuilder().userId(scope.account()).build())).build();
+        return (peer == null
+                        ? rule
+                        : rule.referencedGroupInfo(
+                                peer.toBuilder().userId(scope.account()).build()))
+                .build();
     }
 }

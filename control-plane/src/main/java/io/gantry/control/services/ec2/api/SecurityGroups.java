@@ -27,61 +27,121 @@ import software.amazon.awssdk.services.ec2.model.UserIdGroupPair;
 
 /** Serves the operations on security groups. */
 final class SecurityGroups {
-    private static final Pattern TEXT = Pattern.compile("[a-zA-Z0-9 ._\\-:/()#,@\\[\\]+=&;{}!$*]{0,255}");
+    private static final Pattern TEXT =
+            Pattern.compile("[a-zA-Z0-9 ._\\-:/()#,@\\[\\]+=&;{}!$*]{0,255}");
 
-    private static final Listing<SecurityGroup, SecurityGroup> LISTING = new Listing<>(GROUPS, SecurityGroups::render, filters());
+    private static final Listing<SecurityGroup, SecurityGroup> LISTING =
+            new Listing<>(GROUPS, SecurityGroups::render, filters());
 
     private SecurityGroups() {}
 
     private static Filters<SecurityGroup> filters() {
-        var filters = new Filters<SecurityGroup>("group-id", SecurityGroup::groupId, SecurityGroup::tags)
-                .on("vpc-id", SecurityGroup::vpcId)
-                .on("group-name", SecurityGroup::groupName)
-                .on("description", SecurityGroup::description)
-                .on("owner-id", SecurityGroup::ownerId);
+        var filters =
+                new Filters<SecurityGroup>("group-id", SecurityGroup::groupId, SecurityGroup::tags)
+                        .on("vpc-id", SecurityGroup::vpcId)
+                        .on("group-name", SecurityGroup::groupName)
+                        .on("description", SecurityGroup::description)
+                        .on("owner-id", SecurityGroup::ownerId);
         addPermissionFilters(filters, "ip-permission.", SecurityGroup::ipPermissions);
         addPermissionFilters(filters, "egress.ip-permission.", SecurityGroup::ipPermissionsEgress);
         return filters;
     }
 
-    private static void addPermissionFilters(Filters<SecurityGroup> filters, String prefix, Function<SecurityGroup, List<IpPermission>> permissions) {
+    private static void addPermissionFilters(
+            Filters<SecurityGroup> filters,
+            String prefix,
+            Function<SecurityGroup, List<IpPermission>> permissions) {
         filters.any(prefix + "protocol", permissions, IpPermission::ipProtocol)
                 .any(prefix + "from-port", permissions, IpPermission::fromPort)
                 .any(prefix + "to-port", permissions, IpPermission::toPort)
-                .any(prefix + "cidr", group -> permissions.apply(group).stream().flatMap(each -> each.ipRanges().stream()).toList(), IpRange::cidrIp)
-                .any(prefix + "group-id", group -> permissions.apply(group).stream().flatMap(each -> each.userIdGroupPairs().stream()).toList(), UserIdGroupPair::groupId);
+                .any(
+                        prefix + "cidr",
+                        group ->
+                                permissions.apply(group).stream()
+                                        .flatMap(each -> each.ipRanges().stream())
+                                        .toList(),
+                        IpRange::cidrIp)
+                .any(
+                        prefix + "group-id",
+                        group ->
+                                permissions.apply(group).stream()
+                                        .flatMap(each -> each.userIdGroupPairs().stream())
+                                        .toList(),
+                        UserIdGroupPair::groupId);
     }
 
     static void serve(Ec2Operations ec2) {
-        ec2.creates(CreateSecurityGroupRequest.class, "GroupName! Description! VpcId", "sg", SecurityGroups::create, (scope, id) -> {
-            SecurityGroup group = LISTING.one(scope, id);
-            return CreateSecurityGroupResponse.builder().groupId(id).securityGroupArn(group.securityGroupArn()).tags(group.tags()).build();
-        });
-        ec2.writes(DeleteSecurityGroupRequest.class, "GroupId GroupName", (edit, request) -> {
-            Resource<SecurityGroup> group = named(edit.scope(), request);
-            Ec2Errors.require(!group.model().groupName().equals("default"), "CannotDelete", "The default security group cannot be deleted.");
-            deleteWithRules(edit, edit.result(group.id()));
-        }, (_, ids) -> DeleteSecurityGroupResponse.builder().returnValue(true).groupId(ids.getFirst()).build());
-        ec2.reads(DescribeSecurityGroupsRequest.class, "GroupIds GroupNames", (scope, request) -> {
-            var ids = new ArrayList<>(request.groupIds());
-            request.groupNames().forEach(name -> ids.add(byName(scope, scope.defaultVpcId(), name).id()));
-            var page = LISTING.page(scope, request, ids);
-            return DescribeSecurityGroupsResponse.builder().securityGroups(page.rows()).nextToken(page.nextToken()).build();
-        });
+        ec2.creates(
+                CreateSecurityGroupRequest.class,
+                "GroupName! Description! VpcId",
+                "sg",
+                SecurityGroups::create,
+                (scope, id) -> {
+                    SecurityGroup group = LISTING.one(scope, id);
+                    return CreateSecurityGroupResponse.builder()
+                            .groupId(id)
+                            .securityGroupArn(group.securityGroupArn())
+                            .tags(group.tags())
+                            .build();
+                });
+        ec2.writes(
+                DeleteSecurityGroupRequest.class,
+                "GroupId GroupName",
+                (edit, request) -> {
+                    Resource<SecurityGroup> group = named(edit.scope(), request);
+                    Ec2Errors.require(
+                            !group.model().groupName().equals("default"),
+                            "CannotDelete",
+                            "The default security group cannot be deleted.");
+                    deleteWithRules(edit, edit.result(group.id()));
+                },
+                (_, ids) ->
+                        DeleteSecurityGroupResponse.builder()
+                                .returnValue(true)
+                                .groupId(ids.getFirst())
+                                .build());
+        ec2.reads(
+                DescribeSecurityGroupsRequest.class,
+                "GroupIds GroupNames",
+                (scope, request) -> {
+                    var ids = new ArrayList<>(request.groupIds());
+                    request.groupNames()
+                            .forEach(
+                                    name ->
+                                            ids.add(
+                                                    byName(scope, scope.defaultVpcId(), name)
+                                                            .id()));
+                    var page = LISTING.page(scope, request, ids);
+                    return DescribeSecurityGroupsResponse.builder()
+                            .securityGroups(page.rows())
+                            .nextToken(page.nextToken())
+                            .build();
+                });
     }
 
     private static void create(Edit edit, CreateSecurityGroupRequest request, String id) {
         String name = request.groupName();
         validateText("security group name", name);
         validateText("security group description", request.description());
-        Ec2Errors.require(!name.equals("default") && !name.startsWith("sg-"), "InvalidParameterValue", "A security group cannot be named 'default' or start with 'sg-'.");
-        String vpcId = request.vpcId() == null ? edit.scope().defaultVpcId() : edit.scope().get(VPCS, request.vpcId()).id();
+        Ec2Errors.require(
+                !name.equals("default") && !name.startsWith("sg-"),
+                "InvalidParameterValue",
+                "A security group cannot be named 'default' or start with 'sg-'.");
+        String vpcId =
+                request.vpcId() == null
+                        ? edit.scope().defaultVpcId()
+                        : edit.scope().get(VPCS, request.vpcId()).id();
         edit.create(VpcRows.group(id, vpcId, name, request.description()));
         edit.put(VpcRows.defaultEgress(id));
     }
 
     static void validateText(String what, String text) {
-        Ec2Errors.require(TEXT.matcher(text).matches(), "InvalidParameterValue", "Invalid " + what + ". It may have up to 255 characters from the following set: a-zA-Z0-9. _-:/()#,@[]+=&;{}!$*");
+        Ec2Errors.require(
+                TEXT.matcher(text).matches(),
+                "InvalidParameterValue",
+                "Invalid "
+                        + what
+                        + ". It may have up to 255 characters from the following set: a-zA-Z0-9. _-:/()#,@[]+=&;{}!$*");
     }
 
     static void deleteWithRules(Edit edit, String id) {
@@ -103,15 +163,34 @@ final class SecurityGroups {
     }
 
     static Resource<SecurityGroup> byName(Scope scope, String vpcId, String name) {
-        return scope.inVpc(GROUPS, vpcId).filter(group -> group.model().groupName().equals(name)).findFirst()
-                .orElseThrow(() -> AwsErrors.of("InvalidGroup.NotFound", "The security group '" + name + "' does not exist in VPC '" + vpcId + "'"));
+        return scope.inVpc(GROUPS, vpcId)
+                .filter(group -> group.model().groupName().equals(name))
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                AwsErrors.of(
+                                        "InvalidGroup.NotFound",
+                                        "The security group '"
+                                                + name
+                                                + "' does not exist in VPC '"
+                                                + vpcId
+                                                + "'"));
     }
 
     private static SecurityGroup render(Scope scope, Resource<SecurityGroup> row) {
-        List<SecurityGroupRule> rules = Ec2State.rulesOf(scope.view(), row.id()).map(Resource::model).toList();
-        return row.model().toBuilder().groupId(row.id()).ownerId(scope.account()).securityGroupArn(scope.context().arn("ec2", "security-group/" + row.id()))
-                .ipPermissions(Permissions.group(Edit.minus(rules, SecurityGroupRule::isEgress), scope.account()))
-                .ipPermissionsEgress(Permissions.group(Edit.minus(rules, rule -> !rule.isEgress()), scope.account()))
-                .tags(Tags.of(row)).build();
+        List<SecurityGroupRule> rules =
+                Ec2State.rulesOf(scope.view(), row.id()).map(Resource::model).toList();
+        return row.model().toBuilder()
+                .groupId(row.id())
+                .ownerId(scope.account())
+                .securityGroupArn(scope.context().arn("ec2", "security-group/" + row.id()))
+                .ipPermissions(
+                        Permissions.group(
+                                Edit.minus(rules, SecurityGroupRule::isEgress), scope.account()))
+                .ipPermissionsEgress(
+                        Permissions.group(
+                                Edit.minus(rules, rule -> !rule.isEgress()), scope.account()))
+                .tags(Tags.of(row))
+                .build();
     }
 }

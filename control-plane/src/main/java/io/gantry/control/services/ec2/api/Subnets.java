@@ -27,42 +27,95 @@ import software.amazon.awssdk.services.ec2.model.SubnetState;
 
 /** Serves the operations on subnets. */
 final class Subnets {
-    private static final Listing<Subnet, Subnet> LISTING = new Listing<>(SUBNETS, Subnets::render,
-            new Filters<Subnet>("subnet-id", Subnet::subnetId, Subnet::tags)
-                    .on("vpc-id", Subnet::vpcId)
-                    .on("cidr cidr-block cidrBlock", Subnet::cidrBlock)
-                    .on("availability-zone availabilityZone", Subnet::availabilityZone)
-                    .on("availability-zone-id availabilityZoneId", Subnet::availabilityZoneId)
-                    .on("default-for-az defaultForAz", Subnet::defaultForAz)
-                    .on("map-public-ip-on-launch", Subnet::mapPublicIpOnLaunch)
-                    .on("available-ip-address-count", Subnet::availableIpAddressCount)
-                    .on("subnet-arn", Subnet::subnetArn)
-                    .on("state", Subnet::stateAsString)
-                    .on("owner-id", Subnet::ownerId));
+    private static final Listing<Subnet, Subnet> LISTING =
+            new Listing<>(
+                    SUBNETS,
+                    Subnets::render,
+                    new Filters<Subnet>("subnet-id", Subnet::subnetId, Subnet::tags)
+                            .on("vpc-id", Subnet::vpcId)
+                            .on("cidr cidr-block cidrBlock", Subnet::cidrBlock)
+                            .on("availability-zone availabilityZone", Subnet::availabilityZone)
+                            .on(
+                                    "availability-zone-id availabilityZoneId",
+                                    Subnet::availabilityZoneId)
+                            .on("default-for-az defaultForAz", Subnet::defaultForAz)
+                            .on("map-public-ip-on-launch", Subnet::mapPublicIpOnLaunch)
+                            .on("available-ip-address-count", Subnet::availableIpAddressCount)
+                            .on("subnet-arn", Subnet::subnetArn)
+                            .on("state", Subnet::stateAsString)
+                            .on("owner-id", Subnet::ownerId));
 
     private Subnets() {}
 
     static void serve(Ec2Operations ec2, AvailabilityZones zones) {
-        ec2.creates(CreateSubnetRequest.class, "VpcId! CidrBlock! AvailabilityZone AvailabilityZoneId", "subnet", (edit, request, id) -> create(edit, request, id, zones),
-                (scope, id) -> CreateSubnetResponse.builder().subnet(LISTING.one(scope, id)).build());
-        ec2.writes(DeleteSubnetRequest.class, "SubnetId!", Subnets::delete, DeleteSubnetResponse.builder().build());
-        ec2.writes(ModifySubnetAttributeRequest.class, "SubnetId! MapPublicIpOnLaunch PrivateDnsHostnameTypeOnLaunch EnableResourceNameDnsARecordOnLaunch",
-                (edit, request) -> edit.update(SUBNETS, request.subnetId(), subnet -> modified(subnet, request)), ModifySubnetAttributeResponse.builder().build());
-        ec2.reads(DescribeSubnetsRequest.class, "SubnetIds", (scope, request) -> {
-            var page = LISTING.page(scope, request, request.subnetIds());
-            return DescribeSubnetsResponse.builder().subnets(page.rows()).nextToken(page.nextToken()).build();
-        });
+        ec2.creates(
+                CreateSubnetRequest.class,
+                "VpcId! CidrBlock! AvailabilityZone AvailabilityZoneId",
+                "subnet",
+                (edit, request, id) -> create(edit, request, id, zones),
+                (scope, id) ->
+                        CreateSubnetResponse.builder().subnet(LISTING.one(scope, id)).build());
+        ec2.writes(
+                DeleteSubnetRequest.class,
+                "SubnetId!",
+                Subnets::delete,
+                DeleteSubnetResponse.builder().build());
+        ec2.writes(
+                ModifySubnetAttributeRequest.class,
+                "SubnetId! MapPublicIpOnLaunch PrivateDnsHostnameTypeOnLaunch EnableResourceNameDnsARecordOnLaunch",
+                (edit, request) ->
+                        edit.update(
+                                SUBNETS, request.subnetId(), subnet -> modified(subnet, request)),
+                ModifySubnetAttributeResponse.builder().build());
+        ec2.reads(
+                DescribeSubnetsRequest.class,
+                "SubnetIds",
+                (scope, request) -> {
+                    var page = LISTING.page(scope, request, request.subnetIds());
+                    return DescribeSubnetsResponse.builder()
+                            .subnets(page.rows())
+                            .nextToken(page.nextToken())
+                            .build();
+                });
     }
 
-    private static void create(Edit edit, CreateSubnetRequest request, String id, AvailabilityZones zones) {
+    private static void create(
+            Edit edit, CreateSubnetRequest request, String id, AvailabilityZones zones) {
         Scope scope = edit.scope();
         List<String> ranges = edit.model(VPCS, request.vpcId()).cidrs();
         Cidr range = Ec2Errors.cidr(request.cidrBlock());
-        Ec2Errors.require(Vpcs.hasValidSize(range) && ranges.stream().anyMatch(outer -> Cidr.of(outer).contains(range)), "InvalidSubnet.Range", "The CIDR '" + range + "' is invalid: it must be between /16 and /28, and within " + ranges);
-        Ec2Errors.require(scope.inVpc(SUBNETS, request.vpcId()).noneMatch(other -> range.overlaps(Cidr.of(other.model().cidrBlock()))), "InvalidSubnet.Conflict", "The CIDR '" + range + "' conflicts with another subnet");
-        Ec2Errors.require(request.availabilityZone() == null || request.availabilityZoneId() == null, "InvalidParameterCombination", "Specify AvailabilityZone or AvailabilityZoneId, not both.");
-        String zone = zones.select(scope, Stream.ofNullable(request.availabilityZone()).toList(), Stream.ofNullable(request.availabilityZoneId()).toList()).getFirst().zoneName();
-        edit.create(VpcRows.subnet(scope.context().region(), id, request.vpcId(), range.toString(), zone, false));
+        Ec2Errors.require(
+                Vpcs.hasValidSize(range)
+                        && ranges.stream().anyMatch(outer -> Cidr.of(outer).contains(range)),
+                "InvalidSubnet.Range",
+                "The CIDR '"
+                        + range
+                        + "' is invalid: it must be between /16 and /28, and within "
+                        + ranges);
+        Ec2Errors.require(
+                scope.inVpc(SUBNETS, request.vpcId())
+                        .noneMatch(other -> range.overlaps(Cidr.of(other.model().cidrBlock()))),
+                "InvalidSubnet.Conflict",
+                "The CIDR '" + range + "' conflicts with another subnet");
+        Ec2Errors.require(
+                request.availabilityZone() == null || request.availabilityZoneId() == null,
+                "InvalidParameterCombination",
+                "Specify AvailabilityZone or AvailabilityZoneId, not both.");
+        String zone =
+                zones.select(
+                                scope,
+                                Stream.ofNullable(request.availabilityZone()).toList(),
+                                Stream.ofNullable(request.availabilityZoneId()).toList())
+                        .getFirst()
+                        .zoneName();
+        edit.create(
+                VpcRows.subnet(
+                        scope.context().region(),
+                        id,
+                        request.vpcId(),
+                        range.toString(),
+                        zone,
+                        false));
     }
 
     private static void delete(Edit edit, DeleteSubnetRequest request) {
@@ -75,19 +128,45 @@ final class Subnets {
 
     private static Subnet modified(Subnet subnet, ModifySubnetAttributeRequest request) {
         PrivateDnsNameOptionsOnLaunch names = subnet.privateDnsNameOptionsOnLaunch();
-        HostnameType type = Objects.requireNonNullElse(request.privateDnsHostnameTypeOnLaunch(), names.hostnameType());
-        Ec2Errors.require(type != HostnameType.UNKNOWN_TO_SDK_VERSION, "InvalidParameterValue", "The hostname type must be ip-name or resource-name.");
+        HostnameType type =
+                Objects.requireNonNullElse(
+                        request.privateDnsHostnameTypeOnLaunch(), names.hostnameType());
+        Ec2Errors.require(
+                type != HostnameType.UNKNOWN_TO_SDK_VERSION,
+                "InvalidParameterValue",
+                "The hostname type must be ip-name or resource-name.");
         return subnet.toBuilder()
-                .mapPublicIpOnLaunch(Vpcs.flag(request.mapPublicIpOnLaunch(), subnet.mapPublicIpOnLaunch()))
-                .privateDnsNameOptionsOnLaunch(names.toBuilder().hostnameType(type).enableResourceNameDnsARecord(Vpcs.flag(request.enableResourceNameDnsARecordOnLaunch(), names.enableResourceNameDnsARecord())).build())
+                .mapPublicIpOnLaunch(
+                        Vpcs.flag(request.mapPublicIpOnLaunch(), subnet.mapPublicIpOnLaunch()))
+                .privateDnsNameOptionsOnLaunch(
+                        names.toBuilder()
+                                .hostnameType(type)
+                                .enableResourceNameDnsARecord(
+                                        Vpcs.flag(
+                                                request.enableResourceNameDnsARecordOnLaunch(),
+                                                names.enableResourceNameDnsARecord()))
+                                .build())
                 .build();
     }
 
     private static Subnet render(Scope scope, Resource<Subnet> row) {
         long used = Ec2State.dependents(scope.view(), INTERFACES, SUBNETS, row.id()).count();
-        return row.model().toBuilder().subnetId(row.id()).subnetArn(scope.context().arn("ec2", "subnet/" + row.id())).ownerId(scope.account()).state(SubnetState.AVAILABLE)
-                .availableIpAddressCount((int) (Cidr.of(row.model().cidrBlock()).size() - AddressPools.RESERVED_PER_SUBNET - used))
-                .assignIpv6AddressOnCreation(false).enableDns64(false).ipv6Native(false).mapCustomerOwnedIpOnLaunch(false).ipv6CidrBlockAssociationSet(List.of())
-                .tags(Tags.of(row)).build();
+        return row.model().toBuilder()
+                .subnetId(row.id())
+                .subnetArn(scope.context().arn("ec2", "subnet/" + row.id()))
+                .ownerId(scope.account())
+                .state(SubnetState.AVAILABLE)
+                .availableIpAddressCount(
+                        (int)
+                                (Cidr.of(row.model().cidrBlock()).size()
+                                        - AddressPools.RESERVED_PER_SUBNET
+                                        - used))
+                .assignIpv6AddressOnCreation(false)
+                .enableDns64(false)
+                .ipv6Native(false)
+                .mapCustomerOwnedIpOnLaunch(false)
+                .ipv6CidrBlockAssociationSet(List.of())
+                .tags(Tags.of(row))
+                .build();
     }
 }

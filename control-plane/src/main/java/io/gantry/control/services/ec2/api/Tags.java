@@ -29,13 +29,25 @@ final class Tags {
     private static final int MAX_TAGS = 50;
 
     /** The API's names of resource types, by the prefix of their ids. */
-    private static final Map<String, String> TYPE_NAMES = Map.ofEntries(
-            Map.entry("vpc", "vpc"), Map.entry("subnet", "subnet"), Map.entry("rtb", "route-table"), Map.entry("igw", "internet-gateway"),
-            Map.entry("nat", "natgateway"), Map.entry("eipalloc", "elastic-ip"), Map.entry("acl", "network-acl"), Map.entry("vpce", "vpc-endpoint"),
-            Map.entry("sg", "security-group"), Map.entry("sgr", "security-group-rule"), Map.entry("eni", "network-interface"));
+    private static final Map<String, String> TYPE_NAMES =
+            Map.ofEntries(
+                    Map.entry("vpc", "vpc"),
+                    Map.entry("subnet", "subnet"),
+                    Map.entry("rtb", "route-table"),
+                    Map.entry("igw", "internet-gateway"),
+                    Map.entry("nat", "natgateway"),
+                    Map.entry("eipalloc", "elastic-ip"),
+                    Map.entry("acl", "network-acl"),
+                    Map.entry("vpce", "vpc-endpoint"),
+                    Map.entry("sg", "security-group"),
+                    Map.entry("sgr", "security-group-rule"),
+                    Map.entry("eni", "network-interface"));
 
     private static final Filters<TagDescription> FILTERS =
-            new Filters<TagDescription>("resource-id", tag -> tag.resourceId() + ' ' + tag.key(), tag -> List.of(tag(tag.key(), tag.value())))
+            new Filters<TagDescription>(
+                            "resource-id",
+                            tag -> tag.resourceId() + ' ' + tag.key(),
+                            tag -> List.of(tag(tag.key(), tag.value())))
                     .on("resource-id", TagDescription::resourceId)
                     .on("resource-type", TagDescription::resourceTypeAsString)
                     .on("key", TagDescription::key)
@@ -44,12 +56,33 @@ final class Tags {
     private Tags() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.writes(CreateTagsRequest.class, "Resources! Tags!", Tags::create, CreateTagsResponse.builder().build());
-        ec2.writes(DeleteTagsRequest.class, "Resources! Tags", Tags::delete, DeleteTagsResponse.builder().build());
-        ec2.reads(DescribeTagsRequest.class, "", (scope, request) -> {
-            var page = FILTERS.page(request, Ec2State.TYPES.values().stream().flatMap(type -> scope.all(type).flatMap(Tags::describe)));
-            return DescribeTagsResponse.builder().tags(page.rows()).nextToken(page.nextToken()).build();
-        });
+        ec2.writes(
+                CreateTagsRequest.class,
+                "Resources! Tags!",
+                Tags::create,
+                CreateTagsResponse.builder().build());
+        ec2.writes(
+                DeleteTagsRequest.class,
+                "Resources! Tags",
+                Tags::delete,
+                DeleteTagsResponse.builder().build());
+        ec2.reads(
+                DescribeTagsRequest.class,
+                "",
+                (scope, request) -> {
+                    var page =
+                            FILTERS.page(
+                                    request,
+                                    Ec2State.TYPES.values().stream()
+                                            .flatMap(
+                                                    type ->
+                                                            scope.all(type)
+                                                                    .flatMap(Tags::describe)));
+                    return DescribeTagsResponse.builder()
+                            .tags(page.rows())
+                            .nextToken(page.nextToken())
+                            .build();
+                });
     }
 
     private static void create(Edit edit, CreateTagsRequest request) {
@@ -61,20 +94,48 @@ final class Tags {
     private static void delete(Edit edit, DeleteTagsRequest request) {
         requireFew(request.tags());
         for (Resource<?> row : rows(edit, request.resources())) {
-            List<String> keys = of(row).stream()
-                    .filter(held -> request.tags().isEmpty() || request.tags().stream().anyMatch(tag -> held.key().equals(tag.key()) && (tag.value() == null || tag.value().equals(held.value()))))
-                    .map(Tag::key).toList();
+            List<String> keys =
+                    of(row).stream()
+                            .filter(
+                                    held ->
+                                            request.tags().isEmpty()
+                                                    || request.tags().stream()
+                                                            .anyMatch(
+                                                                    tag ->
+                                                                            held.key()
+                                                                                            .equals(
+                                                                                                    tag
+                                                                                                            .key())
+                                                                                    && (tag.value()
+                                                                                                    == null
+                                                                                            || tag.value()
+                                                                                                    .equals(
+                                                                                                            held
+                                                                                                                    .value()))))
+                            .map(Tag::key)
+                            .toList();
             edit.put(row.minusTags(keys));
         }
     }
 
     private static List<Resource<?>> rows(Edit edit, List<String> ids) {
-        Ec2Errors.require(ids.size() <= MAX_RESOURCES, "InvalidParameterValue", "A request can name at most " + MAX_RESOURCES + " resources.");
+        Ec2Errors.require(
+                ids.size() <= MAX_RESOURCES,
+                "InvalidParameterValue",
+                "A request can name at most " + MAX_RESOURCES + " resources.");
         return ids.stream().<Resource<?>>map(id -> edit.scope().get(typeOf(id), id)).toList();
     }
 
     private static Stream<TagDescription> describe(Resource<?> row) {
-        return of(row).stream().map(tag -> TagDescription.builder().resourceId(row.id()).resourceType(TYPE_NAMES.get(prefixOf(row.id()))).key(tag.key()).value(tag.value()).build());
+        return of(row).stream()
+                .map(
+                        tag ->
+                                TagDescription.builder()
+                                        .resourceId(row.id())
+                                        .resourceType(TYPE_NAMES.get(prefixOf(row.id())))
+                                        .key(tag.key())
+                                        .value(tag.value())
+                                        .build());
     }
 
     static ResourceType<?> typeOf(String id) {
@@ -90,7 +151,9 @@ final class Tags {
     }
 
     static List<Tag> of(Resource<?> row) {
-        return row.tags().entrySet().stream().map(tag -> tag(tag.getKey(), tag.getValue())).toList();
+        return row.tags().entrySet().stream()
+                .map(tag -> tag(tag.getKey(), tag.getValue()))
+                .toList();
     }
 
     private static Tag tag(String key, String value) {
@@ -100,9 +163,13 @@ final class Tags {
     /** The tags that a request specifies for its new resource. */
     static Map<String, String> specified(SdkPojo request, String id) {
         var tags = new ArrayList<Tag>();
-        for (TagSpecification each : Members.list(request, "TagSpecifications", TagSpecification.class)) {
+        for (TagSpecification each :
+                Members.list(request, "TagSpecifications", TagSpecification.class)) {
             if (!Objects.equals(each.resourceTypeAsString(), TYPE_NAMES.get(prefixOf(id)))) {
-                throw Ec2Errors.invalid("'" + each.resourceTypeAsString() + "' is not a valid taggable resource type for this operation.");
+                throw Ec2Errors.invalid(
+                        "'"
+                                + each.resourceTypeAsString()
+                                + "' is not a valid taggable resource type for this operation.");
             }
             tags.addAll(each.tags());
         }
@@ -110,7 +177,10 @@ final class Tags {
     }
 
     private static void requireFew(List<Tag> tags) {
-        Ec2Errors.require(tags.size() <= MAX_TAGS, "TagLimitExceeded", "A resource can have at most " + MAX_TAGS + " tags.");
+        Ec2Errors.require(
+                tags.size() <= MAX_TAGS,
+                "TagLimitExceeded",
+                "A resource can have at most " + MAX_TAGS + " tags.");
     }
 
     private static Map<String, String> validated(List<Tag> tags) {
@@ -119,11 +189,16 @@ final class Tags {
         for (Tag tag : tags) {
             String key = Objects.requireNonNullElse(tag.key(), "");
             String value = Objects.requireNonNullElse(tag.value(), "");
-            if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || value.length() > MAX_VALUE_LENGTH) {
-                throw Ec2Errors.invalid("A tag needs a key of 1 to %d characters, and a value of at most %d.".formatted(MAX_KEY_LENGTH, MAX_VALUE_LENGTH));
+            if (key.isEmpty()
+                    || key.length() > MAX_KEY_LENGTH
+                    || value.length() > MAX_VALUE_LENGTH) {
+                throw Ec2Errors.invalid(
+                        "A tag needs a key of 1 to %d characters, and a value of at most %d."
+                                .formatted(MAX_KEY_LENGTH, MAX_VALUE_LENGTH));
             }
             if (key.startsWith("aws:")) {
-                throw Ec2Errors.invalid("Tag keys starting with 'aws:' are reserved for internal use");
+                throw Ec2Errors.invalid(
+                        "Tag keys starting with 'aws:' are reserved for internal use");
             }
             valid.put(key, value);
         }

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.CreateVpcEndpointRequest;
 import software.amazon.awssdk.services.ec2.model.CreateVpcEndpointResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteVpcEndpointsRequest;
@@ -38,76 +37,182 @@ import software.amazon.awssdk.services.ec2.model.VpcEndpointType;
  */
 final class VpcEndpoints {
     private static final int MAX_POLICY_LENGTH = 20_480;
-    private static final String SETTINGS = " PolicyDocument PrivateDnsEnabled IpAddressType DnsOptions";
+    private static final String SETTINGS =
+            " PolicyDocument PrivateDnsEnabled IpAddressType DnsOptions";
 
-    private static final Listing<VpcEndpoint, VpcEndpoint> LISTING = new Listing<>(ENDPOINTS, VpcEndpoints::render,
-            new Filters<VpcEndpoint>("vpc-endpoint-id", VpcEndpoint::vpcEndpointId, VpcEndpoint::tags)
-                    .on("vpc-id", VpcEndpoint::vpcId)
-                    .on("service-name", VpcEndpoint::serviceName)
-                    .on("vpc-endpoint-state", VpcEndpoint::stateAsString)
-                    .on("vpc-endpoint-type", VpcEndpoint::vpcEndpointTypeAsString));
+    private static final Listing<VpcEndpoint, VpcEndpoint> LISTING =
+            new Listing<>(
+                    ENDPOINTS,
+                    VpcEndpoints::render,
+                    new Filters<VpcEndpoint>(
+                                    "vpc-endpoint-id",
+                                    VpcEndpoint::vpcEndpointId,
+                                    VpcEndpoint::tags)
+                            .on("vpc-id", VpcEndpoint::vpcId)
+                            .on("service-name", VpcEndpoint::serviceName)
+                            .on("vpc-endpoint-state", VpcEndpoint::stateAsString)
+                            .on("vpc-endpoint-type", VpcEndpoint::vpcEndpointTypeAsString));
 
     private VpcEndpoints() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.creates(CreateVpcEndpointRequest.class, "VpcId! ServiceName! VpcEndpointType RouteTableIds SubnetIds SecurityGroupIds" + SETTINGS, "vpce", VpcEndpoints::create,
-                (scope, id) -> CreateVpcEndpointResponse.builder().vpcEndpoint(LISTING.one(scope, id)).build());
-        ec2.writes(ModifyVpcEndpointRequest.class, "VpcEndpointId! ResetPolicy AddRouteTableIds RemoveRouteTableIds AddSubnetIds RemoveSubnetIds AddSecurityGroupIds RemoveSecurityGroupIds" + SETTINGS,
-                (edit, request) -> edit.put(modified(edit, edit.scope().get(ENDPOINTS, request.vpcEndpointId()), request)), ModifyVpcEndpointResponse.builder().returnValue(true).build());
-        ec2.writes(DeleteVpcEndpointsRequest.class, "VpcEndpointIds!", VpcEndpoints::delete,
-                (_, missing) -> DeleteVpcEndpointsResponse.builder().unsuccessful(missing.stream().map(VpcEndpoints::notFound).toList()).build());
-        ec2.reads(DescribeVpcEndpointsRequest.class, "VpcEndpointIds", (scope, request) -> {
-            var page = LISTING.page(scope, request, request.vpcEndpointIds());
-            return DescribeVpcEndpointsResponse.builder().vpcEndpoints(page.rows()).nextToken(page.nextToken()).build();
-        });
+        ec2.creates(
+                CreateVpcEndpointRequest.class,
+                "VpcId! ServiceName! VpcEndpointType RouteTableIds SubnetIds SecurityGroupIds"
+                        + SETTINGS,
+                "vpce",
+                VpcEndpoints::create,
+                (scope, id) ->
+                        CreateVpcEndpointResponse.builder()
+                                .vpcEndpoint(LISTING.one(scope, id))
+                                .build());
+        ec2.writes(
+                ModifyVpcEndpointRequest.class,
+                "VpcEndpointId! ResetPolicy AddRouteTableIds RemoveRouteTableIds AddSubnetIds RemoveSubnetIds AddSecurityGroupIds RemoveSecurityGroupIds"
+                        + SETTINGS,
+                (edit, request) ->
+                        edit.put(
+                                modified(
+                                        edit,
+                                        edit.scope().get(ENDPOINTS, request.vpcEndpointId()),
+                                        request)),
+                ModifyVpcEndpointResponse.builder().returnValue(true).build());
+        ec2.writes(
+                DeleteVpcEndpointsRequest.class,
+                "VpcEndpointIds!",
+                VpcEndpoints::delete,
+                (_, missing) ->
+                        DeleteVpcEndpointsResponse.builder()
+                                .unsuccessful(missing.stream().map(VpcEndpoints::notFound).toList())
+                                .build());
+        ec2.reads(
+                DescribeVpcEndpointsRequest.class,
+                "VpcEndpointIds",
+                (scope, request) -> {
+                    var page = LISTING.page(scope, request, request.vpcEndpointIds());
+                    return DescribeVpcEndpointsResponse.builder()
+                            .vpcEndpoints(page.rows())
+                            .nextToken(page.nextToken())
+                            .build();
+                });
         // Terraform looks up the prefix list of each endpoint's service; no service has one here.
-        ec2.reads(DescribePrefixListsRequest.class, "", (_, _) -> DescribePrefixListsResponse.builder().prefixLists(List.of()).build());
+        ec2.reads(
+                DescribePrefixListsRequest.class,
+                "",
+                (_, _) -> DescribePrefixListsResponse.builder().prefixLists(List.of()).build());
     }
 
     private static void create(Edit edit, CreateVpcEndpointRequest request, String id) {
         String vpcId = edit.scope().get(VPCS, request.vpcId()).id();
-        VpcEndpointType type = Objects.requireNonNullElse(request.vpcEndpointType(), VpcEndpointType.GATEWAY);
+        VpcEndpointType type =
+                Objects.requireNonNullElse(request.vpcEndpointType(), VpcEndpointType.GATEWAY);
         if (type != VpcEndpointType.GATEWAY && type != VpcEndpointType.INTERFACE) {
-            throw Ec2Errors.unsupported("Gantry supports only endpoints of type Gateway and Interface.");
+            throw Ec2Errors.unsupported(
+                    "Gantry supports only endpoints of type Gateway and Interface.");
         }
-        Ec2Errors.require(request.serviceName().matches("[a-zA-Z0-9._-]{1,255}"), "InvalidServiceName", "The service name is not valid.");
+        Ec2Errors.require(
+                request.serviceName().matches("[a-zA-Z0-9._-]{1,255}"),
+                "InvalidServiceName",
+                "The service name is not valid.");
         boolean isInterface = type == VpcEndpointType.INTERFACE;
-        var empty = VpcEndpoint.builder().vpcId(vpcId).serviceName(request.serviceName()).vpcEndpointType(type).privateDnsEnabled(isInterface).build();
-        var settings = ModifyVpcEndpointRequest.builder().addRouteTableIds(request.routeTableIds()).addSubnetIds(request.subnetIds())
-                .addSecurityGroupIds(isInterface && request.securityGroupIds().isEmpty() ? List.of(VpcRows.defaultGroupId(vpcId)) : request.securityGroupIds())
-                .policyDocument(request.policyDocument()).privateDnsEnabled(request.privateDnsEnabled()).ipAddressType(request.ipAddressTypeAsString()).dnsOptions(request.dnsOptions()).build();
+        var empty =
+                VpcEndpoint.builder()
+                        .vpcId(vpcId)
+                        .serviceName(request.serviceName())
+                        .vpcEndpointType(type)
+                        .privateDnsEnabled(isInterface)
+                        .build();
+        var settings =
+                ModifyVpcEndpointRequest.builder()
+                        .addRouteTableIds(request.routeTableIds())
+                        .addSubnetIds(request.subnetIds())
+                        .addSecurityGroupIds(
+                                isInterface && request.securityGroupIds().isEmpty()
+                                        ? List.of(VpcRows.defaultGroupId(vpcId))
+                                        : request.securityGroupIds())
+                        .policyDocument(request.policyDocument())
+                        .privateDnsEnabled(request.privateDnsEnabled())
+                        .ipAddressType(request.ipAddressTypeAsString())
+                        .dnsOptions(request.dnsOptions())
+                        .build();
         edit.create(modified(edit, Resource.of(id, empty), settings));
     }
 
-    private static Resource<VpcEndpoint> modified(Edit edit, Resource<VpcEndpoint> row, ModifyVpcEndpointRequest request) {
+    private static Resource<VpcEndpoint> modified(
+            Edit edit, Resource<VpcEndpoint> row, ModifyVpcEndpointRequest request) {
         VpcEndpoint old = row.model();
-        List<String> tables = changed(existingTables(edit.scope(), old), request.addRouteTableIds(), request.removeRouteTableIds());
-        List<String> subnets = changed(old.subnetIds(), request.addSubnetIds(), request.removeSubnetIds());
-        List<String> groups = changed(old.groups().stream().map(SecurityGroupIdentifier::groupId).toList(), request.addSecurityGroupIds(), request.removeSecurityGroupIds());
-        Stream<String> vpcs = Stream.of(tables.stream().map(id -> edit.model(ROUTE_TABLES, id).vpcId()), subnets.stream().map(id -> edit.model(SUBNETS, id).vpcId()), groups.stream().map(id -> edit.model(GROUPS, id).vpcId())).flatMap(ids -> ids);
-        Ec2Errors.require(vpcs.allMatch(old.vpcId()::equals), "InvalidParameter", "Route tables, subnets and security groups must belong to " + old.vpcId());
-        var endpoint = withSettings(old, request).routeTableIds(tables).subnetIds(subnets)
-                .groups(groups.stream().map(id -> SecurityGroupIdentifier.builder().groupId(id).groupName(edit.model(GROUPS, id).groupName()).build()).toList());
+        List<String> tables =
+                changed(
+                        existingTables(edit.scope(), old),
+                        request.addRouteTableIds(),
+                        request.removeRouteTableIds());
+        List<String> subnets =
+                changed(old.subnetIds(), request.addSubnetIds(), request.removeSubnetIds());
+        List<String> groups =
+                changed(
+                        old.groups().stream().map(SecurityGroupIdentifier::groupId).toList(),
+                        request.addSecurityGroupIds(),
+                        request.removeSecurityGroupIds());
+        Stream<String> vpcs =
+                Stream.of(
+                                tables.stream().map(id -> edit.model(ROUTE_TABLES, id).vpcId()),
+                                subnets.stream().map(id -> edit.model(SUBNETS, id).vpcId()),
+                                groups.stream().map(id -> edit.model(GROUPS, id).vpcId()))
+                        .flatMap(ids -> ids);
+        Ec2Errors.require(
+                vpcs.allMatch(old.vpcId()::equals),
+                "InvalidParameter",
+                "Route tables, subnets and security groups must belong to " + old.vpcId());
+        var endpoint =
+                withSettings(old, request)
+                        .routeTableIds(tables)
+                        .subnetIds(subnets)
+                        .groups(
+                                groups.stream()
+                                        .map(
+                                                id ->
+                                                        SecurityGroupIdentifier.builder()
+                                                                .groupId(id)
+                                                                .groupName(
+                                                                        edit.model(GROUPS, id)
+                                                                                .groupName())
+                                                                .build())
+                                        .toList());
         var references = new ArrayList<>(List.of(VPCS.reference(old.vpcId())));
         subnets.forEach(id -> references.add(SUBNETS.reference(id)));
         groups.forEach(id -> references.add(GROUPS.reference(id)));
         return row.withModel(endpoint.build()).withReferences(references);
     }
 
-    private static VpcEndpoint.Builder withSettings(VpcEndpoint old, ModifyVpcEndpointRequest request) {
+    private static VpcEndpoint.Builder withSettings(
+            VpcEndpoint old, ModifyVpcEndpointRequest request) {
         if (request.ipAddressType() != null && request.ipAddressType() != IpAddressType.IPV4) {
             throw Ec2Errors.unsupported("Gantry supports only IPv4.");
         }
-        var endpoint = old.toBuilder().privateDnsEnabled(Objects.requireNonNullElse(request.privateDnsEnabled(), old.privateDnsEnabled()));
+        var endpoint =
+                old.toBuilder()
+                        .privateDnsEnabled(
+                                Objects.requireNonNullElse(
+                                        request.privateDnsEnabled(), old.privateDnsEnabled()));
         if (request.policyDocument() != null || Objects.equals(request.resetPolicy(), true)) {
-            Ec2Errors.require(Objects.toString(request.policyDocument(), "").length() <= MAX_POLICY_LENGTH, "InvalidPolicyDocument", "A policy can have at most " + MAX_POLICY_LENGTH + " characters.");
+            Ec2Errors.require(
+                    Objects.toString(request.policyDocument(), "").length() <= MAX_POLICY_LENGTH,
+                    "InvalidPolicyDocument",
+                    "A policy can have at most " + MAX_POLICY_LENGTH + " characters.");
             endpoint.policyDocument(request.policyDocument());
         }
         DnsOptionsSpecification dns = request.dnsOptions();
-        return dns == null ? endpoint : endpoint.dnsOptions(options -> options.dnsRecordIpType(dns.dnsRecordIpTypeAsString()).privateDnsOnlyForInboundResolverEndpoint(dns.privateDnsOnlyForInboundResolverEndpoint()));
+        return dns == null
+                ? endpoint
+                : endpoint.dnsOptions(
+                        options ->
+                                options.dnsRecordIpType(dns.dnsRecordIpTypeAsString())
+                                        .privateDnsOnlyForInboundResolverEndpoint(
+                                                dns.privateDnsOnlyForInboundResolverEndpoint()));
     }
 
-    private static List<String> changed(List<String> ids, List<String> added, List<String> removed) {
+    private static List<String> changed(
+            List<String> ids, List<String> added, List<String> removed) {
         var all = new TreeSet<>(ids);
         all.addAll(added);
         removed.forEach(all::remove);
@@ -115,7 +220,8 @@ final class VpcEndpoints {
     }
 
     private static List<String> existingTables(Scope scope, VpcEndpoint endpoint) {
-        return Edit.minus(endpoint.routeTableIds(), id -> ROUTE_TABLES.find(scope.view(), id) == null);
+        return Edit.minus(
+                endpoint.routeTableIds(), id -> ROUTE_TABLES.find(scope.view(), id) == null);
     }
 
     private static void delete(Edit edit, DeleteVpcEndpointsRequest request) {
@@ -129,11 +235,26 @@ final class VpcEndpoints {
     }
 
     private static UnsuccessfulItem notFound(String id) {
-        return UnsuccessfulItem.builder().resourceId(id).error(error -> error.code("InvalidVpcEndpoint.NotFound").message(ENDPOINTS.notFound(id).message())).build();
+        return UnsuccessfulItem.builder()
+                .resourceId(id)
+                .error(
+                        error ->
+                                error.code("InvalidVpcEndpoint.NotFound")
+                                        .message(ENDPOINTS.notFound(id).message()))
+                .build();
     }
 
     private static VpcEndpoint render(Scope scope, Resource<VpcEndpoint> row) {
-        return row.model().toBuilder().vpcEndpointId(row.id()).ownerId(scope.account()).state("available").requesterManaged(false).ipAddressType(IpAddressType.IPV4).serviceRegion(scope.region())
-                .routeTableIds(existingTables(scope, row.model())).creationTimestamp(Instant.ofEpochMilli(row.createdAtMillis())).tags(Tags.of(row)).build();
+        return row.model().toBuilder()
+                .vpcEndpointId(row.id())
+                .ownerId(scope.account())
+                .state("available")
+                .requesterManaged(false)
+                .ipAddressType(IpAddressType.IPV4)
+                .serviceRegion(scope.region())
+                .routeTableIds(existingTables(scope, row.model()))
+                .creationTimestamp(Instant.ofEpochMilli(row.createdAtMillis()))
+                .tags(Tags.of(row))
+                .build();
     }
 }

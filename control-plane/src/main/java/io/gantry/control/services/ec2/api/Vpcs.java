@@ -38,45 +38,116 @@ import software.amazon.awssdk.services.ec2.model.VpcState;
 /** Serves the operations on VPCs and their address ranges. */
 final class Vpcs {
     private static final int MAX_CIDRS = 50;
-    private static final List<Cidr> RESERVED = List.of(Cidr.of("0.0.0.0/8"), Cidr.of("127.0.0.0/8"), Cidr.of("169.254.0.0/16"), Cidr.of("224.0.0.0/3"));
+    private static final List<Cidr> RESERVED =
+            List.of(
+                    Cidr.of("0.0.0.0/8"),
+                    Cidr.of("127.0.0.0/8"),
+                    Cidr.of("169.254.0.0/16"),
+                    Cidr.of("224.0.0.0/3"));
 
-    private static final Listing<VpcConfig, Vpc> LISTING = new Listing<>(VPCS, Vpcs::render,
-            new Filters<Vpc>("vpc-id", Vpc::vpcId, Vpc::tags)
-                    .on("cidr cidr-block cidrBlock", Vpc::cidrBlock)
-                    .on("is-default isDefault", Vpc::isDefault)
-                    .on("state", Vpc::stateAsString)
-                    .on("owner-id", Vpc::ownerId)
-                    .on("dhcp-options-id", Vpc::dhcpOptionsId)
-                    .any("cidr-block-association.cidr-block", Vpc::cidrBlockAssociationSet, VpcCidrBlockAssociation::cidrBlock)
-                    .any("cidr-block-association.association-id", Vpc::cidrBlockAssociationSet, VpcCidrBlockAssociation::associationId));
+    private static final Listing<VpcConfig, Vpc> LISTING =
+            new Listing<>(
+                    VPCS,
+                    Vpcs::render,
+                    new Filters<Vpc>("vpc-id", Vpc::vpcId, Vpc::tags)
+                            .on("cidr cidr-block cidrBlock", Vpc::cidrBlock)
+                            .on("is-default isDefault", Vpc::isDefault)
+                            .on("state", Vpc::stateAsString)
+                            .on("owner-id", Vpc::ownerId)
+                            .on("dhcp-options-id", Vpc::dhcpOptionsId)
+                            .any(
+                                    "cidr-block-association.cidr-block",
+                                    Vpc::cidrBlockAssociationSet,
+                                    VpcCidrBlockAssociation::cidrBlock)
+                            .any(
+                                    "cidr-block-association.association-id",
+                                    Vpc::cidrBlockAssociationSet,
+                                    VpcCidrBlockAssociation::associationId));
 
     private Vpcs() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.creates(CreateVpcRequest.class, "CidrBlock! InstanceTenancy", "vpc", Vpcs::create, (scope, id) -> CreateVpcResponse.builder().vpc(LISTING.one(scope, id)).build());
-        ec2.writes(DeleteVpcRequest.class, "VpcId!", Vpcs::delete, DeleteVpcResponse.builder().build());
-        ec2.reads(DescribeVpcsRequest.class, "VpcIds", (scope, request) -> {
-            var page = LISTING.page(scope, request, request.vpcIds());
-            return DescribeVpcsResponse.builder().vpcs(page.rows()).nextToken(page.nextToken()).build();
-        });
+        ec2.creates(
+                CreateVpcRequest.class,
+                "CidrBlock! InstanceTenancy",
+                "vpc",
+                Vpcs::create,
+                (scope, id) -> CreateVpcResponse.builder().vpc(LISTING.one(scope, id)).build());
+        ec2.writes(
+                DeleteVpcRequest.class,
+                "VpcId!",
+                Vpcs::delete,
+                DeleteVpcResponse.builder().build());
+        ec2.reads(
+                DescribeVpcsRequest.class,
+                "VpcIds",
+                (scope, request) -> {
+                    var page = LISTING.page(scope, request, request.vpcIds());
+                    return DescribeVpcsResponse.builder()
+                            .vpcs(page.rows())
+                            .nextToken(page.nextToken())
+                            .build();
+                });
         ec2.reads(DescribeVpcAttributeRequest.class, "VpcId! Attribute!", Vpcs::attribute);
-        ec2.writes(ModifyVpcAttributeRequest.class, "VpcId! EnableDnsSupport EnableDnsHostnames EnableNetworkAddressUsageMetrics", Vpcs::modify, ModifyVpcAttributeResponse.builder().build());
-        ec2.writes(AssociateVpcCidrBlockRequest.class, "VpcId! CidrBlock!", Vpcs::associate,
-                (_, results) -> AssociateVpcCidrBlockResponse.builder().vpcId(results.getFirst()).cidrBlockAssociation(association(results.getFirst(), results.getLast(), "associated")).build());
-        ec2.writes(DisassociateVpcCidrBlockRequest.class, "AssociationId!", Vpcs::disassociate,
-                (_, results) -> DisassociateVpcCidrBlockResponse.builder().vpcId(results.getFirst()).cidrBlockAssociation(association(results.getFirst(), results.getLast(), "disassociated")).build());
+        ec2.writes(
+                ModifyVpcAttributeRequest.class,
+                "VpcId! EnableDnsSupport EnableDnsHostnames EnableNetworkAddressUsageMetrics",
+                Vpcs::modify,
+                ModifyVpcAttributeResponse.builder().build());
+        ec2.writes(
+                AssociateVpcCidrBlockRequest.class,
+                "VpcId! CidrBlock!",
+                Vpcs::associate,
+                (_, results) ->
+                        AssociateVpcCidrBlockResponse.builder()
+                                .vpcId(results.getFirst())
+                                .cidrBlockAssociation(
+                                        association(
+                                                results.getFirst(),
+                                                results.getLast(),
+                                                "associated"))
+                                .build());
+        ec2.writes(
+                DisassociateVpcCidrBlockRequest.class,
+                "AssociationId!",
+                Vpcs::disassociate,
+                (_, results) ->
+                        DisassociateVpcCidrBlockResponse.builder()
+                                .vpcId(results.getFirst())
+                                .cidrBlockAssociation(
+                                        association(
+                                                results.getFirst(),
+                                                results.getLast(),
+                                                "disassociated"))
+                                .build());
     }
 
     private static void create(Edit edit, CreateVpcRequest request, String id) {
         String tenancy = Objects.requireNonNullElse(request.instanceTenancyAsString(), "default");
-        Ec2Errors.require(List.of("default", "dedicated").contains(tenancy), "InvalidParameterValue", "InstanceTenancy must be default or dedicated.");
-        var config = new VpcConfig(List.of(range(request.cidrBlock()).toString()), false, tenancy, true, false, false);
+        Ec2Errors.require(
+                List.of("default", "dedicated").contains(tenancy),
+                "InvalidParameterValue",
+                "InstanceTenancy must be default or dedicated.");
+        var config =
+                new VpcConfig(
+                        List.of(range(request.cidrBlock()).toString()),
+                        false,
+                        tenancy,
+                        true,
+                        false,
+                        false);
         VpcRows.vpc(edit.tagged(Resource.of(id, config)), List.of()).forEach(edit::put);
     }
 
     private static Cidr range(String text) {
         Cidr range = Ec2Errors.cidr(text);
-        Ec2Errors.require(hasValidSize(range) && RESERVED.stream().noneMatch(range::overlaps), "InvalidVpc.Range", "The CIDR '" + text + "' is invalid: it must be between /16 and /28, and outside " + RESERVED);
+        Ec2Errors.require(
+                hasValidSize(range) && RESERVED.stream().noneMatch(range::overlaps),
+                "InvalidVpc.Range",
+                "The CIDR '"
+                        + text
+                        + "' is invalid: it must be between /16 and /28, and outside "
+                        + RESERVED);
         return range;
     }
 
@@ -88,40 +159,76 @@ final class Vpcs {
     private static void delete(Edit edit, DeleteVpcRequest request) {
         Scope scope = edit.scope();
         String id = scope.get(VPCS, request.vpcId()).id();
-        Ec2Errors.require(scope.inVpc(SUBNETS, id).findAny().isEmpty() && scope.inVpc(GROUPS, id).count() == 1, "DependencyViolation", "The vpc '" + id + "' has dependencies and cannot be deleted.");
+        Ec2Errors.require(
+                scope.inVpc(SUBNETS, id).findAny().isEmpty()
+                        && scope.inVpc(GROUPS, id).count() == 1,
+                "DependencyViolation",
+                "The vpc '" + id + "' has dependencies and cannot be deleted.");
         SecurityGroups.deleteWithRules(edit, VpcRows.defaultGroupId(id));
         edit.delete(NETWORK_ACLS, VpcRows.defaultAclId(id));
-        scope.inVpc(ROUTE_TABLES, id).filter(table -> table.model().associations().stream().anyMatch(RouteTableAssociation::main)).forEach(table -> edit.delete(ROUTE_TABLES, table.id()));
+        scope.inVpc(ROUTE_TABLES, id)
+                .filter(
+                        table ->
+                                table.model().associations().stream()
+                                        .anyMatch(RouteTableAssociation::main))
+                .forEach(table -> edit.delete(ROUTE_TABLES, table.id()));
         edit.delete(VPCS, id);
     }
 
-    private static DescribeVpcAttributeResponse attribute(Scope scope, DescribeVpcAttributeRequest request) {
+    private static DescribeVpcAttributeResponse attribute(
+            Scope scope, DescribeVpcAttributeRequest request) {
         VpcConfig vpc = scope.get(VPCS, request.vpcId()).model();
         var response = DescribeVpcAttributeResponse.builder().vpcId(request.vpcId());
         return switch (request.attribute()) {
-            case ENABLE_DNS_SUPPORT -> response.enableDnsSupport(flag -> flag.value(vpc.dnsSupport())).build();
-            case ENABLE_DNS_HOSTNAMES -> response.enableDnsHostnames(flag -> flag.value(vpc.dnsHostnames())).build();
-            case ENABLE_NETWORK_ADDRESS_USAGE_METRICS -> response.enableNetworkAddressUsageMetrics(flag -> flag.value(vpc.usageMetrics())).build();
-            case UNKNOWN_TO_SDK_VERSION -> throw Ec2Errors.invalid("Unknown attribute " + request.attributeAsString());
+            case ENABLE_DNS_SUPPORT ->
+                    response.enableDnsSupport(flag -> flag.value(vpc.dnsSupport())).build();
+            case ENABLE_DNS_HOSTNAMES ->
+                    response.enableDnsHostnames(flag -> flag.value(vpc.dnsHostnames())).build();
+            case ENABLE_NETWORK_ADDRESS_USAGE_METRICS ->
+                    response.enableNetworkAddressUsageMetrics(
+                                    flag -> flag.value(vpc.usageMetrics()))
+                            .build();
+            case UNKNOWN_TO_SDK_VERSION ->
+                    throw Ec2Errors.invalid("Unknown attribute " + request.attributeAsString());
         };
     }
 
     private static void modify(Edit edit, ModifyVpcAttributeRequest request) {
-        edit.update(VPCS, request.vpcId(), vpc -> new VpcConfig(vpc.cidrs(), vpc.isDefault(), vpc.tenancy(),
-                flag(request.enableDnsSupport(), vpc.dnsSupport()), flag(request.enableDnsHostnames(), vpc.dnsHostnames()), flag(request.enableNetworkAddressUsageMetrics(), vpc.usageMetrics())));
+        edit.update(
+                VPCS,
+                request.vpcId(),
+                vpc ->
+                        new VpcConfig(
+                                vpc.cidrs(),
+                                vpc.isDefault(),
+                                vpc.tenancy(),
+                                flag(request.enableDnsSupport(), vpc.dnsSupport()),
+                                flag(request.enableDnsHostnames(), vpc.dnsHostnames()),
+                                flag(
+                                        request.enableNetworkAddressUsageMetrics(),
+                                        vpc.usageMetrics())));
     }
 
     /** The requested value of an attribute, or else its current one. */
     static boolean flag(@Nullable AttributeBooleanValue requested, boolean current) {
-        return requested == null || requested.value() == null ? current : requested.value();
+        return (requested == null || requested.value() == null) ? current : requested.value();
     }
 
     private static void associate(Edit edit, AssociateVpcCidrBlockRequest request) {
         Cidr added = range(request.cidrBlock());
         List<String> cidrs = edit.model(VPCS, request.vpcId()).cidrs();
-        Ec2Errors.require(cidrs.stream().map(Cidr::of).noneMatch(added::overlaps), "CidrConflict", "The CIDR '" + added + "' overlaps with another of the VPC.");
-        Ec2Errors.require(cidrs.size() < MAX_CIDRS, "CidrLimitExceeded", "A VPC can have at most " + MAX_CIDRS + " CIDR blocks.");
-        edit.update(VPCS, edit.result(request.vpcId()), vpc -> vpc.withCidrs(Edit.plus(cidrs, edit.result(added.toString()))));
+        Ec2Errors.require(
+                cidrs.stream().map(Cidr::of).noneMatch(added::overlaps),
+                "CidrConflict",
+                "The CIDR '" + added + "' overlaps with another of the VPC.");
+        Ec2Errors.require(
+                cidrs.size() < MAX_CIDRS,
+                "CidrLimitExceeded",
+                "A VPC can have at most " + MAX_CIDRS + " CIDR blocks.");
+        edit.update(
+                VPCS,
+                edit.result(request.vpcId()),
+                vpc -> vpc.withCidrs(Edit.plus(cidrs, edit.result(added.toString()))));
     }
 
     private static void disassociate(Edit edit, DisassociateVpcCidrBlockRequest request) {
@@ -129,14 +236,33 @@ final class Vpcs {
             List<String> cidrs = row.model().cidrs();
             for (String cidr : cidrs) {
                 if (associationId(row.id(), cidr).equals(request.associationId())) {
-                    Ec2Errors.require(!cidr.equals(cidrs.getFirst()), "OperationNotPermitted", "The primary CIDR block of a VPC cannot be disassociated.");
-                    Ec2Errors.require(edit.scope().inVpc(SUBNETS, row.id()).noneMatch(subnet -> Cidr.of(cidr).contains(Cidr.of(subnet.model().cidrBlock()))), "InvalidCidrBlock.InUse", "The CIDR '" + cidr + "' has subnets.");
-                    edit.update(VPCS, edit.result(row.id()), vpc -> vpc.withCidrs(Edit.minus(cidrs, edit.result(cidr)::equals)));
+                    Ec2Errors.require(
+                            !cidr.equals(cidrs.getFirst()),
+                            "OperationNotPermitted",
+                            "The primary CIDR block of a VPC cannot be disassociated.");
+                    Ec2Errors.require(
+                            edit.scope()
+                                    .inVpc(SUBNETS, row.id())
+                                    .noneMatch(
+                                            subnet ->
+                                                    Cidr.of(cidr)
+                                                            .contains(
+                                                                    Cidr.of(
+                                                                            subnet.model()
+                                                                                    .cidrBlock()))),
+                            "InvalidCidrBlock.InUse",
+                            "The CIDR '" + cidr + "' has subnets.");
+                    edit.update(
+                            VPCS,
+                            edit.result(row.id()),
+                            vpc -> vpc.withCidrs(Edit.minus(cidrs, edit.result(cidr)::equals)));
                     return;
                 }
             }
         }
-        throw AwsErrors.of("InvalidVpcCidrBlockAssociationID.NotFound", "The association ID '" + request.associationId() + "' does not exist");
+        throw AwsErrors.of(
+                "InvalidVpcCidrBlockAssociationID.NotFound",
+                "The association ID '" + request.associationId() + "' does not exist");
     }
 
     private static String associationId(String vpcId, String cidr) {
@@ -144,13 +270,28 @@ final class Vpcs {
     }
 
     private static VpcCidrBlockAssociation association(String vpcId, String cidr, String state) {
-        return VpcCidrBlockAssociation.builder().associationId(associationId(vpcId, cidr)).cidrBlock(cidr).cidrBlockState(block -> block.state(state)).build();
+        return VpcCidrBlockAssociation.builder()
+                .associationId(associationId(vpcId, cidr))
+                .cidrBlock(cidr)
+                .cidrBlockState(block -> block.state(state))
+                .build();
     }
 
     private static Vpc render(Scope scope, Resource<VpcConfig> row) {
         VpcConfig vpc = row.model();
-        return Vpc.builder().vpcId(row.id()).ownerId(scope.account()).state(VpcState.AVAILABLE).cidrBlock(vpc.cidrs().getFirst())
-                .cidrBlockAssociationSet(vpc.cidrs().stream().map(cidr -> association(row.id(), cidr, "associated")).toList())
-                .isDefault(vpc.isDefault()).instanceTenancy(vpc.tenancy()).dhcpOptionsId("default").tags(Tags.of(row)).build();
+        return Vpc.builder()
+                .vpcId(row.id())
+                .ownerId(scope.account())
+                .state(VpcState.AVAILABLE)
+                .cidrBlock(vpc.cidrs().getFirst())
+                .cidrBlockAssociationSet(
+                        vpc.cidrs().stream()
+                                .map(cidr -> association(row.id(), cidr, "associated"))
+                                .toList())
+                .isDefault(vpc.isDefault())
+                .instanceTenancy(vpc.tenancy())
+                .dhcpOptionsId("default")
+                .tags(Tags.of(row))
+                .build();
     }
 }

@@ -1,6 +1,8 @@
 package io.gantry.control.services.ec2.api;
 
-/** Matches filter values: {@code *} is any text, {@code ?} one character, and a backslash escapes. */
+/**
+ * Matches filter values: {@code *} is any text, {@code ?} one character, and a backslash escapes.
+ */
 final class Wildcard {
     private Wildcard() {}
 
@@ -16,7 +18,9 @@ final class Wildcard {
             if (more && pattern.charAt(next) == '*') {
                 afterStar = ++next;
                 starEnd = position;
-            } else if (more && (pattern.charAt(next) == '?' || pattern.charAt(next + width - 1) == text.charAt(position))) {
+            } else if (more
+                    && (pattern.charAt(next) == '?'
+                            || pattern.charAt(next + width - 1) == text.charAt(position))) {
                 next += width;
                 position++;
             } else if (afterStar >= 0) {

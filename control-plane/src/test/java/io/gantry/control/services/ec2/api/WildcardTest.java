@@ -7,7 +7,15 @@ import org.junit.jupiter.api.Test;
 
 class WildcardTest {
     /** Pieces of a pattern, each with its regular expression. */
-    private static final String[][] PIECES = {{"a", "a"}, {"b", "b"}, {"*", ".*"}, {"?", "."}, {"\\*", "\\*"}, {"\\?", "\\?"}, {"\\\\", "\\\\"}};
+    private static final String[][] PIECES = {
+        {"a", "a"},
+        {"b", "b"},
+        {"*", ".*"},
+        {"?", "."},
+        {"\\*", "\\*"},
+        {"\\?", "\\?"},
+        {"\\\\", "\\\\"}
+    };
 
     @Test
     void agreesWithRegularExpressions() {
@@ -15,13 +23,18 @@ class WildcardTest {
         for (int round = 0; round < 10 * Integer.getInteger("gantry.fuzz", 2_000); round++) {
             var pattern = new StringBuilder();
             var expression = new StringBuilder();
-            random.ints(random.nextInt(6), 0, PIECES.length).forEach(piece -> {
-                pattern.append(PIECES[piece][0]);
-                expression.append(PIECES[piece][1]);
-            });
+            random.ints(random.nextInt(6), 0, PIECES.length)
+                    .forEach(
+                            piece -> {
+                                pattern.append(PIECES[piece][0]);
+                                expression.append(PIECES[piece][1]);
+                            });
             var text = new StringBuilder();
-            random.ints(random.nextInt(6), 0, 7).forEach(index -> text.append("aabb*?\\".charAt(index)));
-            assertThat(Wildcard.matches(pattern.toString(), text.toString())).as("%s on %s", pattern, text).isEqualTo(text.toString().matches(expression.toString()));
+            random.ints(random.nextInt(6), 0, 7)
+                    .forEach(index -> text.append("aabb*?\\".charAt(index)));
+            assertThat(Wildcard.matches(pattern.toString(), text.toString()))
+                    .as("%s on %s", pattern, text)
+                    .isEqualTo(text.toString().matches(expression.toString()));
         }
     }
 }

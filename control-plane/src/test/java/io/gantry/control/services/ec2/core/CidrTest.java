@@ -16,7 +16,8 @@ class CidrTest {
             long address = random.nextLong(1L << 32);
             int prefix = random.nextInt(33);
             long network = address - address % (long) Math.pow(2, 32 - prefix);
-            assertThat(Cidr.parse(dotted(address) + "/" + prefix)).hasToString(dotted(network) + "/" + prefix);
+            assertThat(Cidr.parse(dotted(address) + "/" + prefix))
+                    .hasToString(dotted(network) + "/" + prefix);
         }
     }
 
@@ -25,7 +26,18 @@ class CidrTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "10.0.0.0", "10.0.0/8", "10.0.0.0/33", "256.0.0.0/8", "010.0.0.0/8", "10.0.0.0/8\n", "10.0.0.0/-1", "::/0"})
+    @ValueSource(
+            strings = {
+                "",
+                "10.0.0.0",
+                "10.0.0/8",
+                "10.0.0.0/33",
+                "256.0.0.0/8",
+                "010.0.0.0/8",
+                "10.0.0.0/8\n",
+                "10.0.0.0/-1",
+                "::/0"
+            })
     void malformedTextIsRejected(String text) {
         assertThat(Cidr.parse(text)).isNull();
     }

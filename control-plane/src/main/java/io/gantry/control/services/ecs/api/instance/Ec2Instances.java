@@ -1,10 +1,10 @@
 package io.gantry.control.services.ecs.api.instance;
 
-import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.api.InstanceSource;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
+import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Instant;
 import java.util.Map;
@@ -19,12 +19,17 @@ public final class Ec2Instances implements InstanceSource {
     /** The attribute with the address at which clients reach a container instance's host ports. */
     private static final String ADDRESS_ATTRIBUTE = "gantry.private-ip";
 
-    private static final InstanceState RUNNING = InstanceState.builder().code(16).name("running").build();
-    private static final InstanceState STOPPED = InstanceState.builder().code(80).name("stopped").build();
+    private static final InstanceState RUNNING =
+            InstanceState.builder().code(16).name("running").build();
+    private static final InstanceState STOPPED =
+            InstanceState.builder().code(80).name("stopped").build();
 
     @Override
     public Stream<Instance> instances(View view) {
-        return view.get(EcsTables.WORKERS).values().filter(worker -> worker.status() != Worker.Status.INACTIVE).map(Ec2Instances::instance);
+        return view.get(EcsTables.WORKERS)
+                .values()
+                .filter(worker -> worker.status() != Worker.Status.INACTIVE)
+                .map(Ec2Instances::instance);
     }
 
     private static Instance instance(Worker worker) {
@@ -33,17 +38,23 @@ public final class Ec2Instances implements InstanceSource {
                 .instanceId(worker.instanceId())
                 .state(worker.lost() ? STOPPED : RUNNING)
                 .privateIpAddress(address(attributes))
-                .placement(placement -> placement.availabilityZone(attributes.get(Capacity.ZONE_ATTRIBUTE)))
+                .placement(
+                        placement ->
+                                placement.availabilityZone(attributes.get(Capacity.ZONE_ATTRIBUTE)))
                 .instanceType(attributes.get("ecs.instance-type"))
                 .imageId(attributes.get("ecs.ami-id"))
                 .architecture(attributes.get("ecs.cpu-architecture"))
                 .launchTime(Instant.ofEpochMilli(worker.registeredAtMillis()))
-                .tags(worker.tags().stream().map(tag -> Tag.builder().key(tag.key()).value(tag.value()).build()).toList())
+                .tags(
+                        worker.tags().stream()
+                                .map(tag -> Tag.builder().key(tag.key()).value(tag.value()).build())
+                                .toList())
                 .build();
     }
 
     private static @Nullable String address(Map<String, String> attributes) {
         String tunnel = attributes.get(VpcNetwork.TUNNEL_ATTRIBUTE);
-        return attributes.getOrDefault(ADDRESS_ATTRIBUTE, tunnel == null ? null : tunnel.replaceFirst(":[0-9]+$", ""));
+        return attributes.getOrDefault(
+                ADDRESS_ATTRIBUTE, tunnel == null ? null : tunnel.replaceFirst(":[0-9]+$", ""));
     }
 }
