@@ -82,6 +82,7 @@ public final class WorkerAgent implements AutoCloseable {
     private final CredentialStore credentials = new CredentialStore();
     private final AtomicReference<@Nullable WorkerLogic> logic = new AtomicReference<>();
     private final @Nullable EndpointServer endpoints;
+    private volatile boolean usesEngine;
     private volatile @Nullable ContainerRuntime runtime;
     private @Nullable StreamService streams;
     private @Nullable VpcNetworks networks;
@@ -238,6 +239,7 @@ public final class WorkerAgent implements AutoCloseable {
                     case PROCESS -> false;
                     case AUTO -> UsualEngine.isLikely() && DockerRuntime.available();
                 };
+        usesEngine = engine;
         return engine
                 ? DockerRuntime.connect(
                         new DockerSettings(
@@ -261,8 +263,7 @@ public final class WorkerAgent implements AutoCloseable {
 
     private SessionSettings sessionSettings(ContainerRuntime containers, boolean leased) {
         Map<String, String> attributes = new TreeMap<>(Machine.attributes());
-        attributes.put(
-                FARGATE_POOL, containers instanceof DockerRuntime ? "containers" : "processes");
+        attributes.put(FARGATE_POOL, usesEngine ? "containers" : "processes");
         attributes.putAll(config.attributes());
         List<String> capabilities = new ArrayList<>(Machine.capabilities());
         capabilities.addAll(containers.capabilities());
