@@ -51,6 +51,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     private final Path directory;
     private final ContainerNeeds needs;
+    private final ProcessSecrets secrets;
     private final TaskNetworks networks;
     private final Consumer<AgentEvent> events;
     private final StageWork work;
@@ -80,6 +81,7 @@ public final class ProcessRuntime implements ContainerRuntime {
             Consumer<AgentEvent> events) {
         this.directory = directory.toAbsolutePath();
         this.needs = needs;
+        secrets = new ProcessSecrets(needs);
         this.networks = networks;
         this.events = events;
         work = new StageWork(events);
@@ -179,7 +181,8 @@ public final class ProcessRuntime implements ContainerRuntime {
                 () ->
                         createNow(
                                 order,
-                                needs.complete(order.task(), order.container()),
+                                needs.withFileEnvironment(order.task(), order.container()),
+                                needs.secretEnvironment(order.task(), order.container()),
                                 namespace(order.task())));
     }
 
@@ -191,7 +194,10 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     private synchronized void createNow(
-            AgentAction.Create order, AcsContainer container, List<String> namespace)
+            AgentAction.Create order,
+            AcsContainer container,
+            Map<String, String> secretValues,
+            List<String> namespace)
             throws IOException {
         ProcessDirectory place =
                 new ProcessDirectory(
@@ -202,6 +208,7 @@ public final class ProcessRuntime implements ContainerRuntime {
                     planned.values().stream().flatMap(spec -> spec.bindings().stream()).toList();
             ProcessSpec spec = planner.plan(order.task(), container, taken, namespace);
             place.create(spec);
+            secrets.remember(place, order.task(), order.container(), secretValues);
             Long lease = order.task().leaseMillis();
             if (lease != null) {
                 place.lease(lease, FileFence.renewed(directory.resolveSibling("fence")));
@@ -218,14 +225,14 @@ public final class ProcessRuntime implements ContainerRuntime {
         work.begin(order.key(), Stage.START, () -> startNow(order));
     }
 
-    private void startNow(AgentAction.Start order) throws IOException {
+    private void startNow(AgentAction.Start order) throws IOException, InterruptedException {
         ProcessDirectory place = new ProcessDirectory(directory.resolve(order.runtimeId()));
         ProcessSpec spec = place.spec();
         if (spec == null) {
             throw new IOException("no such container: " + order.runtimeId());
         }
         requireExecutable(spec);
-        Process supervisor = place.launch(spec);
+        Process supervisor = place.launch(secrets.inject(place, spec));
         WatchedProcess process = awaitBegin(place, spec, START_LIMIT);
         if (process == null) {
             supervisor.destroyForcibly();
@@ -350,6 +357,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     private void discard(ProcessDirectory place) {
+        secrets.forget(place);
         try {
             ProcessSpec spec = place.spec();
             if (spec != null) {
