@@ -21,6 +21,7 @@ import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.RuntimeFacts;
 import io.gantry.worker.runtime.InjectedEnvironment;
+import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -70,13 +71,23 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
 
     /** Another worker takes over, as after a crash. */
     void restart() {
+        restart(TaskNetworks.DISABLED, InjectedEnvironment.NONE);
+    }
+
+    void restart(TaskNetworks networks, InjectedEnvironment injected) {
         if (runtime != null) {
             runtime.close();
         }
         runtime =
                 DockerRuntime.connect(
-                        new DockerSettings(agentId, "demo", PullBehavior.PREFER_CACHED),
-                        InjectedEnvironment.NONE,
+                        new DockerSettings(
+                                agentId,
+                                "demo",
+                                PullBehavior.PREFER_CACHED,
+                                ImageSettings.usual(),
+                                networks,
+                                null),
+                        injected,
                         this::happened);
         runtime.adopt();
     }

@@ -1,0 +1,62 @@
+package io.gantry.worker.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gantry.common.config.Settings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class NetworkSettingsTest {
+    private static NetworkSettings read(Map<String, String> environment) {
+        Settings settings = Settings.of(null, environment);
+        return settings.build(() -> NetworkSettings.from(settings));
+    }
+
+    @Test
+    void awsvpcIsDisabledUnlessItIsSet() {
+        assertThat(read(Map.of()).mode()).isEqualTo(NetworkSettings.Mode.DISABLED);
+        assertThat(
+                        read(
+                                Map.of(
+                                        "GANTRY_AWSVPC",
+                                        "auto",
+                                        "GANTRY_TUNNEL_ADDRESS",
+                                        "192.0.2.7",
+                                        "GANTRY_PUBLIC_RANGE",
+                                        "192.0.2.192/28")))
+                .isEqualTo(
+                        new NetworkSettings(
+                                NetworkSettings.Mode.AUTO, "192.0.2.7", 8703, "192.0.2.192/28"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "AWSVPC, enforced, other workers reach this machine",
+        "TUNNEL_ADDRESS, worker1, not an IPv4 address",
+        "TUNNEL_ADDRESS, 192.0.2.7/24, not an IPv4 address",
+        "TUNNEL_ADDRESS, 192.0.2.256, not an IPv4 address",
+        "PUBLIC_RANGE, 192.0.2.7/24, expected a network",
+        "PUBLIC_RANGE, 10.0.0.0/8, expected a network",
+        "PUBLIC_RANGE, 127.0.0.0/24, used by the machine",
+        "PUBLIC_RANGE, 192.0.2.0/24; flush ruleset, not an IPv4 address",
+    })
+    void invalidSettingsAreRejectedWithTheCause(String name, String value, String cause) {
+        assertThatThrownBy(() -> read(Map.of("GANTRY_" + name, value))).hasMessageContaining(cause);
+    }
+
+    @Test
+    void theResolverIsTheFirstIpv4NameServer(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("resolv.conf");
+        assertThat(HostNetwork.nameServer(file)).isNull();
+        Files.writeString(
+                file,
+                "# nameserver 192.0.2.1\r\nnameserver 2001:db8::1\r\nnameserver\t192.0.2.53 # é\r\nnameserver 192.0.2.9");
+        assertThat(HostNetwork.nameServer(file)).isEqualTo("192.0.2.53");
+    }
+}
