@@ -23,6 +23,10 @@ public record AwsLogsOptions(
         @Nullable Pattern eventStart,
         @Nullable Long maxBufferBytes) {
     public static final String DRIVER = "awslogs";
+
+    /** Only Gantry's worker has it: Amazon's agent would send the logs to AWS. */
+    public static final String CAPABILITY = "gantry.capability.awslogs";
+
     public static final String GROUP = "awslogs-group";
     public static final String REGION = "awslogs-region";
     public static final String STREAM_PREFIX = "awslogs-stream-prefix";

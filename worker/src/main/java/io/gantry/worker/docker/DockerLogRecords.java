@@ -3,12 +3,15 @@ package io.gantry.worker.docker;
 import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader.Chunk;
 import io.gantry.worker.runtime.OutputReader.Position;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,41 +22,77 @@ import org.jspecify.annotations.Nullable;
 final class DockerLogRecords {
     private static final int MAX_TIMESTAMP_LENGTH = 35;
 
+    private final boolean engineReplays;
     private final Map<Output, Position> skipThrough;
-    private final Map<Output, Position> latest = new EnumMap<>(Output.class);
+    private final Map<Output, Latest> latest = new EnumMap<>(Output.class);
+    private final Set<Output> delivered = EnumSet.noneOf(Output.class);
 
-    DockerLogRecords(Map<Output, Position> from) {
-        skipThrough = new HashMap<>(from);
+    /** The last record of an output, and the first one with the same timestamp. */
+    private record Latest(Position position, String first, boolean endedLine) {
+        static final Latest NONE = new Latest(Position.START, "", false);
     }
 
-    /** The record as a chunk; null if it was read before. */
-    @Nullable Chunk next(Output output, String record) {
-        Position previous = latest.getOrDefault(output, Position.START);
+    /**
+     * Starts after {@code from}.
+     *
+     * @param engineReplays whether the engine may repeat records after it rotated a log file
+     */
+    DockerLogRecords(Map<Output, Position> from, boolean engineReplays) {
+        skipThrough = new HashMap<>(from);
+        this.engineReplays = engineReplays;
+    }
+
+    /**
+     * The record as a chunk; null if it was read before.
+     *
+     * @throws IOException if it may be a repetition; reading again from the last position tells a
+     *     repetition from a clock that was set back
+     */
+    @Nullable Chunk next(Output output, String record) throws IOException {
+        Latest previous = latest.getOrDefault(output, Latest.NONE);
+        long previousNanos = previous.position().mark();
         int space = record.indexOf(' ');
         Long stamped =
                 space < 0 || space > MAX_TIMESTAMP_LENGTH
                         ? null
                         : nanos(record.substring(0, space));
         // A record without a timestamp continues the previous one.
-        long nanos = stamped == null ? previous.mark() : stamped;
-        var position = new Position(nanos, nanos == previous.mark() ? previous.count() + 1 : 1);
-        latest.put(output, position);
-        Position saved = skipThrough.get(output);
-        if (saved != null
-                && (nanos < saved.mark()
-                        || (nanos == saved.mark() && position.count() < saved.count()))) {
+        long nanos = stamped == null ? previousNanos : stamped;
+        boolean repeated =
+                nanos < previousNanos || (previous.endedLine() && record.equals(previous.first()));
+        if (engineReplays && repeated && delivered.contains(output)) {
+            throw new IOException("the engine repeated log records after a rotation");
+        }
+        boolean sameTime = nanos == previousNanos;
+        var position = new Position(nanos, sameTime ? previous.position().count() + 1 : 1);
+        latest.put(
+                output,
+                new Latest(position, sameTime ? previous.first() : record, record.endsWith("\n")));
+        if (wasRead(output, position)) {
             return null;
         }
-        // Later records are new even if the clock was set back.
-        skipThrough.remove(output);
-        if (position.equals(saved)) {
-            return null;
-        }
+        delivered.add(output);
         return new Chunk(
                 output,
                 TimeUnit.NANOSECONDS.toMillis(nanos),
                 stamped == null ? record : record.substring(space + 1),
                 position);
+    }
+
+    private boolean wasRead(Output output, Position position) {
+        Position saved = skipThrough.get(output);
+        if (saved == null) {
+            return false;
+        }
+        int order =
+                position.mark() == saved.mark()
+                        ? Long.compare(position.count(), saved.count())
+                        : Long.compare(position.mark(), saved.mark());
+        if (order >= 0) {
+            // Later records are new even if the clock was set back.
+            skipThrough.remove(output);
+        }
+        return order <= 0;
     }
 
     private static @Nullable Long nanos(String timestamp) {

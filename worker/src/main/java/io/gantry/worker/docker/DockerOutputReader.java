@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,9 @@ final class DockerOutputReader implements OutputReader {
     /** Timestamps of stdout and stderr are not ordered relative to each other. */
     private static final long SINCE_MARGIN_SECONDS = 60;
 
+    /** A follower of Docker 20.10 and older reads the start of a rotated file twice. */
+    private static final Pattern REPLAYING_VERSION = Pattern.compile("(1[789]|20)\\.");
+
     private static final Chunk END = new Chunk(Output.STDOUT, 0, "", Position.START);
 
     private final DockerClient client;
@@ -47,10 +52,19 @@ final class DockerOutputReader implements OutputReader {
     DockerOutputReader(DockerClient client, String runtimeId, Map<Output, Position> from) {
         this.client = client;
         this.runtimeId = runtimeId;
-        records = new DockerLogRecords(from);
+        records =
+                new DockerLogRecords(
+                        from,
+                        REPLAYING_VERSION
+                                .matcher(String.valueOf(client.versionCmd().exec().getVersion()))
+                                .lookingAt());
         long earliestNanos = from.values().stream().mapToLong(Position::mark).min().orElse(0);
+        long sinceSeconds = TimeUnit.NANOSECONDS.toSeconds(earliestNanos) - SINCE_MARGIN_SECONDS;
+        // After the clock was set back, new records are older than the saved position.
         long since =
-                Math.max(0, TimeUnit.NANOSECONDS.toSeconds(earliestNanos) - SINCE_MARGIN_SECONDS);
+                sinceSeconds > Instant.now().getEpochSecond() - SINCE_MARGIN_SECONDS
+                        ? 0
+                        : Math.max(0, sinceSeconds);
         follower = Thread.startVirtualThread(() -> run(since));
     }
 
@@ -116,7 +130,7 @@ final class DockerOutputReader implements OutputReader {
         }
     }
 
-    private void enqueue(Output output, String record) throws InterruptedException {
+    private void enqueue(Output output, String record) throws IOException, InterruptedException {
         Chunk chunk = records.next(output, record);
         if (chunk != null) {
             queue.put(chunk);

@@ -2,6 +2,7 @@ package io.gantry.worker.logs;
 
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.AgentEvent.Stage;
@@ -209,6 +210,7 @@ public final class AwsLogsRuntime implements ContainerRuntime {
         List<String> names = new ArrayList<>(engine.capabilities());
         names.add("com.amazonaws.ecs.capability.logging-driver.awslogs");
         names.add("ecs.capability.execution-role-awslogs");
+        names.add(AwsLogsOptions.CAPABILITY);
         return names;
     }
 

@@ -87,6 +87,14 @@ final class EventSplitterTest {
     }
 
     @Test
+    void aRequestOfControlCharactersFitsTheBodyLimit() {
+        var event = new LogEvent(0, "\0".repeat(262_118));
+        List<LogEvent> request = LogEvent.firstRequest(List.of(event, event, event, event));
+        assertThat(request).isNotEmpty();
+        assertThat(AcsJson.mapper().writeValueAsBytes(request).length).isLessThan(4 << 20);
+    }
+
+    @Test
     void aRequestSpansLessThanADay() {
         var events =
                 List.of(

@@ -131,6 +131,13 @@ class CapabilitiesTest {
     }
 
     @Test
+    void awslogsNeedsAGantryWorker() {
+        var definition = definition((c, _) -> c.logConfiguration(l -> l.logDriver("awslogs")));
+        assertThat(Capabilities.forPlacement(definition))
+                .containsExactly(AMAZON + "logging-driver.awslogs", "gantry.capability.awslogs");
+    }
+
+    @Test
     void machinesNeedNotHaveWhatOnlyMattersWithinAmazon() {
         var definition =
                 definition(

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api.definition;
 
+import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.common.model.EcrImage;
 import io.gantry.common.model.ImageReference;
 import io.gantry.common.model.SecretReference;
@@ -58,12 +59,20 @@ public final class Capabilities {
     /** The version 1.x of Docker's interface that each logging driver came with. */
     private static final Map<String, Integer> LOG_DRIVER_VERSIONS =
             Map.of(
-                    "json-file", 18,
-                    "syslog", 18,
-                    "journald", 19,
-                    "gelf", 20,
-                    "fluentd", 20,
-                    "splunk", 22);
+                    "json-file",
+                    18,
+                    "syslog",
+                    18,
+                    "journald",
+                    19,
+                    "awslogs",
+                    19,
+                    "gelf",
+                    20,
+                    "fluentd",
+                    20,
+                    "splunk",
+                    22);
 
     private final TaskDefinition definition;
     private final Set<String> names = new TreeSet<>();
@@ -86,6 +95,9 @@ public final class Capabilities {
         names.removeIf(name -> name.startsWith(REMOTE_API) || TOLD_ONLY.contains(name));
         // Amazon's agent has task-eni too, but cannot set up this installation's interfaces.
         names.replaceAll(name -> name.equals(TASK_ENI) ? VpcNetwork.MODE_ATTRIBUTE : name);
+        if (names.contains(AMAZON + "logging-driver." + AwsLogsOptions.DRIVER)) {
+            names.add(AwsLogsOptions.CAPABILITY);
+        }
         RuntimePlatform platform = definition.runtimePlatform();
         if (platform != null && platform.cpuArchitecture() != null) {
             String architecture = platform.cpuArchitectureAsString().toLowerCase(Locale.ROOT);
@@ -179,6 +191,9 @@ public final class Capabilities {
             String driver = logging.logDriverAsString();
             names.add(AMAZON + "logging-driver." + driver);
             needsApi(true, LOG_DRIVER_VERSIONS.getOrDefault(driver, 18));
+            needs(
+                    AwsLogsOptions.DRIVER.equals(driver) && definition.executionRoleArn() != null,
+                    ECS + "execution-role-awslogs");
             needsApi(logging.options().containsKey("mode"), 28);
         }
     }
