@@ -68,6 +68,14 @@ credentials-file: /etc/gantry/credentials
 # Where workers of the same machine find each other, to share that address.
 #endpoint-dir: /run/gantry/endpoints
 
+# Network mode awsvpc, which Fargate needs: disabled (the default), enforced, emulated, or auto.
+# Other workers reach this one at the tunnel's address and UDP port. Tasks get public addresses
+# from the range. See docs/networking.md.
+#awsvpc: enforced
+#tunnel-address: 192.168.1.11
+#tunnel-port: 8703
+#public-range: 192.168.1.192/28
+
 # What the worker runs, told on localhost; 0 for nowhere.
 #introspection-port: 51678
 

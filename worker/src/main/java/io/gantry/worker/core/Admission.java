@@ -102,7 +102,7 @@ final class Admission {
             }
             if (range != null) {
                 if (!bridge && !networkMode.equals("awsvpc")) {
-                    return "containerPortRange is only supported in network mode bridge";
+                    return "containerPortRange is only supported in network modes bridge and awsvpc";
                 }
                 try {
                     PortRange.parse(range);

@@ -34,8 +34,8 @@ final class AdmissionTest {
         assertThat(Admission.refusal(task(range("8000-8010")).build())).isNull();
         assertThat(Admission.refusal(task(range("8000-8010")).networkMode("host").build()))
                 .isEqualTo(
-                        "container web: containerPortRange is only supported in network mode"
-                                + " bridge");
+                        "container web: containerPortRange is only supported in network modes"
+                                + " bridge and awsvpc");
         assertThat(Admission.refusal(task(range("8010-8000")).build()))
                 .isEqualTo("container web: containerPortRange 8010-8000 is not a range of ports");
         assertThat(Admission.refusal(task(range(null)).build())).contains("either");

@@ -204,6 +204,22 @@ class DataPlaneTest {
 
     @Test
     @Order(Order.DEFAULT + 4)
+    void workersWithLoopbackTunnelsReachEachOther() throws Exception {
+        bed.apply(
+                vpc(
+                        103,
+                        List.of(
+                                eni("first", Testbed.LOOPBACK1, "10.0.1.10", null, true, "client"),
+                                eni("second", Testbed.LOOPBACK2, "10.0.1.11", null, true, "web"),
+                                eni("lan", W2, "10.0.1.12", "192.0.2.212", true, "web")),
+                        GROUPS));
+
+        assertThat(bed.call("first", "tcp:10.0.1.11:80")).isEqualTo("second 10.0.1.10");
+        assertThat(bed.isDenied("first", "tcp:10.0.1.11:5432")).isTrue();
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 5)
     void nothingIsLeftAfterTheLastTask() throws Exception {
         Shell host = bed.shell("h2");
         assertThat(host.run("", "ip", "neigh", "show", "proxy")).contains("192.0.2.212");

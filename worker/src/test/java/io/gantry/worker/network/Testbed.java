@@ -12,13 +12,16 @@ import java.util.TreeMap;
 
 /**
  * Three hosts and a client machine on one LAN, all network namespaces without a link to this
- * machine. Host 1 has two workers. The tunnel ports only name things: no socket is opened here.
+ * machine. Host 1 has two workers, and host 3 two more on its loopback. The tunnel ports only name
+ * things: no socket is opened here.
  */
 final class Testbed implements AutoCloseable {
     static final String W1 = "192.0.2.1:61003";
     static final String W1B = "192.0.2.1:61013";
     static final String W2 = "192.0.2.2:61023";
     static final String W3 = "192.0.2.3:61033";
+    static final String LOOPBACK1 = "127.0.0.1:61043";
+    static final String LOOPBACK2 = "127.0.0.1:61053";
     static final int ENDPOINT_PORT = 5432;
 
     /** Answers each message with its name and the caller's address, on TCP and UDP. */
@@ -94,11 +97,10 @@ final class Testbed implements AutoCloseable {
     }
 
     void restartWorkers() {
-        for (String worker : List.of(W1, W1B, W2, W3)) {
+        for (String worker : List.of(W1, W1B, W2, W3, LOOPBACK1, LOOPBACK2)) {
             Tunnel tunnel = Tunnel.parse(worker);
-            workers.put(
-                    worker,
-                    new DataPlane(shell("h" + tunnel.address().substring(8)), tunnel, 1450));
+            String host = tunnel.isLoopback() ? "h3" : "h" + tunnel.address().substring(8);
+            workers.put(worker, new DataPlane(shell(host), tunnel, 1450));
         }
     }
 
