@@ -9,6 +9,7 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.kernel.blob.MemoryBlobStore;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.logs.controller.LogMaintenance;
 import io.gantry.control.services.logs.core.LogCommands;
 import io.gantry.control.services.logs.core.LogSegment;
@@ -244,6 +245,24 @@ class LogEventsTest {
         assertThat(segments()).extracting(LogSegment::stream).containsExactly(GROUP + ":b");
         maintainAfter(Duration.ofMinutes(3));
         assertThat(blobs.list("")).hasSize(1);
+    }
+
+    @Test
+    void aStreamIsDeletedThirtyDaysAfterItsEventsExpired() {
+        var home = node.client(CloudWatchLogsClient.builder());
+        home.createLogGroup(r -> r.logGroupName("g"));
+        home.putRetentionPolicy(r -> r.logGroupName("g").retentionInDays(1));
+        home.createLogStream(r -> r.logGroupName("g").logStreamName("s"));
+        assertThat(streamsAfterExpiry(30)).isEqualTo(1);
+        assertThat(streamsAfterExpiry(32)).isZero();
+    }
+
+    private int streamsAfterExpiry(int days) {
+        long later = node.time.nowMillis() + Duration.ofDays(days).toMillis();
+        return Transitions.apply(node.log.state(), new LogCommands.ExpireEvents("g:s"), later)
+                .state()
+                .get(LogsState.STREAMS)
+                .size();
     }
 
     @Test
