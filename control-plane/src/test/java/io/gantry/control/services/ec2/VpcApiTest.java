@@ -204,6 +204,12 @@ class VpcApiTest {
     }
 
     @Test
+    void aTagThatXmlCannotCarryIsRejected() {
+        assertThat(code(() -> ec2.createTags(r -> r.resources(vpc).tags(tag("k", "a\u0001")))))
+                .isEqualTo("InvalidParameterValue");
+    }
+
+    @Test
     void aNatGatewayHoldsItsAddressesUntilItIsDeleted() throws IOException {
         String allocation = ec2.allocateAddress().allocationId();
         var request =

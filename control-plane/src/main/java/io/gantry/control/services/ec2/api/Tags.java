@@ -196,6 +196,9 @@ final class Tags {
                         "A tag needs a key of 1 to %d characters, and a value of at most %d."
                                 .formatted(MAX_KEY_LENGTH, MAX_VALUE_LENGTH));
             }
+            if ((key + value).chars().anyMatch(c -> c < ' ' && "\t\r\n".indexOf(c) < 0)) {
+                throw Ec2Errors.invalid("A tag cannot contain control characters.");
+            }
             if (key.startsWith("aws:")) {
                 throw Ec2Errors.invalid(
                         "Tag keys starting with 'aws:' are reserved for internal use");
