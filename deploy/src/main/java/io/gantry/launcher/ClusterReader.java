@@ -1,5 +1,8 @@
 package io.gantry.launcher;
 
+import software.amazon.awssdk.services.ecs.model.DescribeTaskDefinitionResponse;
+import software.amazon.awssdk.services.ecs.model.DescribeTaskDefinitionRequest;
+import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -131,6 +134,16 @@ final class ClusterReader {
     /** Those that a request lists, over all of its pages. */
     List<Task> listedTasks(String cluster, ListTasksRequest request) {
         return describedTasks(cluster, taskArns(request));
+    }
+
+    /** The definition of a task; an empty one if it has been deleted. */
+    TaskDefinition definitionOf(Task task) {
+        var request = DescribeTaskDefinitionRequest.builder().taskDefinition(task.taskDefinitionArn()).build();
+        try {
+            return api.call(request, DescribeTaskDefinitionResponse.class).taskDefinition();
+        } catch (ApiClient.RefusedException deleted) {
+            return TaskDefinition.builder().build();
+        }
     }
 
     List<String> taskArns(ListTasksRequest request) {

@@ -1,5 +1,7 @@
 package io.gantry.launcher;
 
+import io.gantry.common.model.Arn;
+import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -48,6 +50,18 @@ record Timeline(List<Step> steps) {
         // Those of the same moment stay in the order of a task's life.
         steps.sort(Comparator.comparing(Step::at));
         return new Timeline(steps);
+    }
+
+    /** Says after the task's creation which ARNs resolve by name. */
+    Timeline withForeignArns(Task task, TaskDefinition definition) {
+        Arn arn = Arn.parse(task.taskArn());
+        List<String> accounts = arn == null ? List.of() : ForeignArns.accounts(definition, arn.account());
+        if (accounts.isEmpty() || steps.isEmpty()) {
+            return this;
+        }
+        var all = new ArrayList<>(steps);
+        all.add(1, new Step(steps.getFirst().at(), "ARNs of account %s resolve by name in the task's account, except for another tenant's secrets".formatted(String.join(", ", accounts))));
+        return new Timeline(all);
     }
 
     private static void add(List<Step> steps, @Nullable Instant at, String what) {

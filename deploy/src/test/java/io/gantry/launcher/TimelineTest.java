@@ -1,5 +1,6 @@
 package io.gantry.launcher;
 
+import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
@@ -69,6 +70,15 @@ final class TimelineTest {
         assertThat(Timeline.of(lost, List.of()).steps().getLast().what())
                 .isEqualTo(
                         "stopped - EssentialContainerExited: Essential container in task exited");
+    }
+
+    @Test
+    void arnsOfAnotherAccountAreMentioned() {
+        var definition = TaskDefinition.builder().executionRoleArn("arn:aws:iam::1:role/pull");
+        Timeline plain = Timeline.of(STOPPED, List.of());
+        assertThat(plain.withForeignArns(STOPPED, definition.build())).isEqualTo(plain);
+        definition.taskRoleArn("arn:aws:iam::111122223333:role/app");
+        assertThat(plain.withForeignArns(STOPPED, definition.build()).steps().get(1).what()).startsWith("ARNs of account 111122223333 resolve by name");
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.gantry.worker.process;
 
+import io.gantry.worker.runtime.ContainerNeeds;
+import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.AcsContainer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,7 +40,9 @@ final class ProcessStreamsTest {
         return new ProcessDirectory(directory.resolve(ID));
     }
 
-    private void run(String script) throws Exception {
+    private void run(String script) throws Exception { run(script, Map.of()); }
+
+private void run(String script, Map<String, String> values) throws Exception {
         var spec =
                 new ProcessSpec(
                         new ContainerKey("arn:x/t", "web"),
@@ -49,7 +54,10 @@ final class ProcessStreamsTest {
                         List.of(),
                         List.of());
         place().create(spec);
-        supervisor = place().launch(spec);
+        var references = values.keySet().stream().map(name -> new AcsContainer.Secret(name, name, null, null, null, "ssm", null)).toList();
+        var secrets = new ProcessSecrets(ContainerNeeds.NONE);
+        secrets.remember(place(), AcsTask.run("arn:x/t", "web", "1").build(), AcsContainer.of("web", "host").secrets(references).build(), values);
+        supervisor = place().launch(secrets.inject(place(), spec));
         awaitTrue(() -> place().began() != null);
     }
 
@@ -93,6 +101,15 @@ final class ProcessStreamsTest {
                         },
                         Thread::startVirtualThread)
                 .orTimeout(20, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aCommandSeesTheSecretsOfTheProcess() throws Exception {
+        run("touch ready; sleep 100; true", Map.of("TOKEN", "a=b"));
+        awaitTrue(() -> Files.exists(place().path().resolve("work/ready")));
+        var other = new FakeEnd();
+        assertThat(begin(other, "sh", "-c", "echo $TOKEN").join()).isZero();
+        assertThat(other.stdout()).isEqualTo("a=b\n");
     }
 
     private String logs(@Nullable Integer tail) throws Exception {
