@@ -1,8 +1,5 @@
 package io.gantry.launcher;
 
-import software.amazon.awssdk.services.ecs.model.DescribeTaskDefinitionResponse;
-import software.amazon.awssdk.services.ecs.model.DescribeTaskDefinitionRequest;
-import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -12,6 +9,8 @@ import software.amazon.awssdk.services.ecs.model.DescribeContainerInstancesReque
 import software.amazon.awssdk.services.ecs.model.DescribeContainerInstancesResponse;
 import software.amazon.awssdk.services.ecs.model.DescribeServicesRequest;
 import software.amazon.awssdk.services.ecs.model.DescribeServicesResponse;
+import software.amazon.awssdk.services.ecs.model.DescribeTaskDefinitionRequest;
+import software.amazon.awssdk.services.ecs.model.DescribeTaskDefinitionResponse;
 import software.amazon.awssdk.services.ecs.model.DescribeTasksRequest;
 import software.amazon.awssdk.services.ecs.model.DescribeTasksResponse;
 import software.amazon.awssdk.services.ecs.model.ListClustersRequest;
@@ -24,6 +23,7 @@ import software.amazon.awssdk.services.ecs.model.ListTasksRequest;
 import software.amazon.awssdk.services.ecs.model.ListTasksResponse;
 import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.Task;
+import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /** Everything of a kind, over the pages and limits of the API. */
 final class ClusterReader {
@@ -138,7 +138,10 @@ final class ClusterReader {
 
     /** The definition of a task; an empty one if it has been deleted. */
     TaskDefinition definitionOf(Task task) {
-        var request = DescribeTaskDefinitionRequest.builder().taskDefinition(task.taskDefinitionArn()).build();
+        var request =
+                DescribeTaskDefinitionRequest.builder()
+                        .taskDefinition(task.taskDefinitionArn())
+                        .build();
         try {
             return api.call(request, DescribeTaskDefinitionResponse.class).taskDefinition();
         } catch (ApiClient.RefusedException deleted) {

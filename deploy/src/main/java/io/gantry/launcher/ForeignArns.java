@@ -1,10 +1,10 @@
 package io.gantry.launcher;
 
+import io.gantry.common.model.Arn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import io.gantry.common.model.Arn;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.Secret;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
@@ -32,6 +32,7 @@ final class ForeignArns {
         }
         return Stream.concat(
                 secrets.stream().map(Secret::valueFrom),
-                Stream.ofNullable(container.repositoryCredentials()).map(login -> login.credentialsParameter()));
+                Stream.ofNullable(container.repositoryCredentials())
+                        .map(login -> login.credentialsParameter()));
     }
 }

@@ -33,6 +33,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
               - Workers that registered later are not known; they have to register anew.
               - The log's time goes on from the snapshot's time and is never set back: what fell due
                 meanwhile (kept stopped tasks, client tokens, protections) is over at once.
+              - Secrets and parameters are unreadable until the file secrets-key of the former
+                installation is in the data directory of one node.
             Make sure that no node of the former installation runs any more.
             """;
 

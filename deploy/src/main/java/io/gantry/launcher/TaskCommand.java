@@ -37,7 +37,9 @@ final class TaskCommand implements Callable<Integer> {
         System.out.print(TaskTables.containers(task));
         System.out.println();
         System.out.print(
-                Timeline.of(task, events(reader, cluster, task)).withForeignArns(task, reader.definitionOf(task)).table(ZoneId.systemDefault()));
+                Timeline.of(task, events(reader, cluster, task))
+                        .withForeignArns(task, reader.definitionOf(task))
+                        .table(ZoneId.systemDefault()));
         return 0;
     }
 

@@ -1,7 +1,6 @@
 package io.gantry.launcher;
 
 import io.gantry.common.model.Arn;
-import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -15,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Container;
 import software.amazon.awssdk.services.ecs.model.ServiceEvent;
 import software.amazon.awssdk.services.ecs.model.Task;
+import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 /** What happened to a task, in order, with the reasons. */
 record Timeline(List<Step> steps) {
@@ -55,12 +55,18 @@ record Timeline(List<Step> steps) {
     /** Says after the task's creation which ARNs resolve by name. */
     Timeline withForeignArns(Task task, TaskDefinition definition) {
         Arn arn = Arn.parse(task.taskArn());
-        List<String> accounts = arn == null ? List.of() : ForeignArns.accounts(definition, arn.account());
+        List<String> accounts =
+                arn == null ? List.of() : ForeignArns.accounts(definition, arn.account());
         if (accounts.isEmpty() || steps.isEmpty()) {
             return this;
         }
         var all = new ArrayList<>(steps);
-        all.add(1, new Step(steps.getFirst().at(), "ARNs of account %s resolve by name in the task's account, except for another tenant's secrets".formatted(String.join(", ", accounts))));
+        all.add(
+                1,
+                new Step(
+                        steps.getFirst().at(),
+                        "ARNs of account %s resolve by name in the task's account, except for another tenant's secrets"
+                                .formatted(String.join(", ", accounts))));
         return new Timeline(all);
     }
 

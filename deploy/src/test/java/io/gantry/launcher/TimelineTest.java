@@ -1,6 +1,5 @@
 package io.gantry.launcher;
 
-import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.Container;
 import software.amazon.awssdk.services.ecs.model.ServiceEvent;
 import software.amazon.awssdk.services.ecs.model.Task;
+import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 
 final class TimelineTest {
     private static final Instant BEGIN = Instant.parse("2026-01-31T12:00:00Z");
@@ -78,7 +78,8 @@ final class TimelineTest {
         Timeline plain = Timeline.of(STOPPED, List.of());
         assertThat(plain.withForeignArns(STOPPED, definition.build())).isEqualTo(plain);
         definition.taskRoleArn("arn:aws:iam::111122223333:role/app");
-        assertThat(plain.withForeignArns(STOPPED, definition.build()).steps().get(1).what()).startsWith("ARNs of account 111122223333 resolve by name");
+        assertThat(plain.withForeignArns(STOPPED, definition.build()).steps().get(1).what())
+                .startsWith("ARNs of account 111122223333 resolve by name");
     }
 
     @Test

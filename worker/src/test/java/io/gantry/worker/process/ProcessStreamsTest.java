@@ -1,13 +1,13 @@
 package io.gantry.worker.process;
 
-import io.gantry.worker.runtime.ContainerNeeds;
-import io.gantry.common.acs.AcsTask;
-import io.gantry.common.acs.AcsContainer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.acs.AcsContainer;
+import io.gantry.common.acs.AcsTask;
 import io.gantry.common.check.Check;
 import io.gantry.worker.core.ContainerKey;
+import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.ContainerStreams.ExecAsk;
 import io.gantry.worker.runtime.ContainerStreams.LogsAsk;
@@ -40,9 +40,11 @@ final class ProcessStreamsTest {
         return new ProcessDirectory(directory.resolve(ID));
     }
 
-    private void run(String script) throws Exception { run(script, Map.of()); }
+    private void run(String script) throws Exception {
+        run(script, Map.of());
+    }
 
-private void run(String script, Map<String, String> values) throws Exception {
+    private void run(String script, Map<String, String> values) throws Exception {
         var spec =
                 new ProcessSpec(
                         new ContainerKey("arn:x/t", "web"),
@@ -54,9 +56,19 @@ private void run(String script, Map<String, String> values) throws Exception {
                         List.of(),
                         List.of());
         place().create(spec);
-        var references = values.keySet().stream().map(name -> new AcsContainer.Secret(name, name, null, null, null, "ssm", null)).toList();
+        var references =
+                values.keySet().stream()
+                        .map(
+                                name ->
+                                        new AcsContainer.Secret(
+                                                name, name, null, null, null, "ssm", null))
+                        .toList();
         var secrets = new ProcessSecrets(ContainerNeeds.NONE);
-        secrets.remember(place(), AcsTask.run("arn:x/t", "web", "1").build(), AcsContainer.of("web", "host").secrets(references).build(), values);
+        secrets.remember(
+                place(),
+                AcsTask.run("arn:x/t", "web", "1").build(),
+                AcsContainer.of("web", "host").secrets(references).build(),
+                values);
         supervisor = place().launch(secrets.inject(place(), spec));
         awaitTrue(() -> place().began() != null);
     }
