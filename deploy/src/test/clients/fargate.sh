@@ -12,8 +12,8 @@ aws ecs register-task-definition --cli-input-json '{
   "family": "web", "requiresCompatibilities": ["FARGATE"], "networkMode": "awsvpc", "cpu": "256", "memory": "512",
   "executionRoleArn": "arn:aws:iam::111122223333:role/ecsTaskExecutionRole",
   "containerDefinitions": [{
-    "name": "web", "image": "gantry-sample:latest", "portMappings": [{"containerPort": 80}], "entryPoint": ["sh", "-c"],
-    "command": ["mkdir /www; echo $GREETING $DB_USER >/www/index.html; echo serving; exec busybox httpd -f -h /www"],
+    "name": "web", "image": "gantry-sample:latest", "portMappings": [{"containerPort": 80}], "entryPoint": ["busybox", "sh", "-c"],
+    "command": ["echo $GREETING $DB_USER >index.html; echo serving; exec busybox httpd -f"],
     "linuxParameters": {"initProcessEnabled": true},
     "secrets": [
       {"name": "GREETING", "valueFrom": "/shop/greeting"},
@@ -28,6 +28,6 @@ aws ecs create-service --cluster shop --service-name web --task-definition web -
 aws ecs wait services-stable --cluster shop --services web
 address=$(aws ec2 describe-network-interfaces --filters "Name=group-id,Values=$group" \
   --query 'NetworkInterfaces[0].Association.PublicIp')
-curl "http://$address"                          # Hello alice
-aws logs filter-log-events --log-group-name /ecs/web --query 'events[].message'   # serving
+curl -s "http://$address"    # Hello alice
+aws logs filter-log-events --log-group-name /ecs/web --query 'events[].message'    # serving
 # END
