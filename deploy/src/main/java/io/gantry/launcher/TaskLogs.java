@@ -28,7 +28,6 @@ import software.amazon.awssdk.services.ecs.model.Task;
 final class TaskLogs {
     private static final Pattern SERVICE = Pattern.compile("[\\w-]+|arn:.*:service/.*");
     private static final Pattern TASK_ID = Pattern.compile("[0-9a-f]{32}");
-    private static final int SHORT_ID_LENGTH = 8;
     private static final long TASK_POLL_MILLIS = 2_000;
 
     private final Remote remote;
@@ -98,7 +97,7 @@ final class TaskLogs {
         }
         while (true) {
             for (Task task : tasks) {
-                String id = StatusReport.shortName(task.taskArn()).substring(0, SHORT_ID_LENGTH);
+                String id = StatusReport.shortName(task.taskArn());
                 for (Container container : containers(task, only)) {
                     if (container.runtimeId() != null
                             && printed.add(task.taskArn() + '/' + container.name())) {
