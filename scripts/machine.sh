@@ -40,7 +40,7 @@ install_packages() {
 
 require_engine() {
     engine_answers || require_commands dockerd:docker.io
-    require_commands busybox:busybox-static ip:iproute2 nft:nftables conntrack:conntrack
+    require_commands busybox:busybox-static ip:iproute2 nft:nftables conntrack:conntrack iptables:iptables
 }
 
 stop_dockerd() {

@@ -10,6 +10,7 @@ import io.gantry.control.services.ecs.api.common.Sizes;
 import io.gantry.control.services.ecs.core.state.Footprint;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Attribute;
@@ -60,7 +61,25 @@ public final class TaskDefinitionRules {
 
     /** Throws an error that names what is wrong, in the words of ECS where they are known. */
     public static Checked check(RegisterTaskDefinitionRequest request) {
-        return new TaskDefinitionRules(request).check();
+        return new TaskDefinitionRules(withUpperCasePlatform(request)).check();
+    }
+
+    /** Definitions in use say {@code x86_64} as well as {@code X86_64}. */
+    private static RegisterTaskDefinitionRequest withUpperCasePlatform(
+            RegisterTaskDefinitionRequest request) {
+        RuntimePlatform platform = request.runtimePlatform();
+        if (platform == null) {
+            return request;
+        }
+        var normalized =
+                RuntimePlatform.builder()
+                        .cpuArchitecture(upperCase(platform.cpuArchitectureAsString()))
+                        .operatingSystemFamily(upperCase(platform.operatingSystemFamilyAsString()));
+        return request.toBuilder().runtimePlatform(normalized.build()).build();
+    }
+
+    private static @Nullable String upperCase(@Nullable String text) {
+        return text == null ? null : text.toUpperCase(Locale.ROOT);
     }
 
     private Checked check() {
