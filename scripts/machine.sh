@@ -90,5 +90,10 @@ prepare_bench() {
             require_engine
             start_dockerd
             ;;
+        network)
+            require_commands iperf3:iperf3
+            require_engine
+            start_dockerd
+            ;;
     esac
 }

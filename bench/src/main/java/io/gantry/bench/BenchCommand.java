@@ -16,7 +16,9 @@ import picocli.CommandLine.Command;
             FootprintBench.class,
             FailoverBench.class,
             StartBench.class,
-            ScaleBench.class
+            ScaleBench.class,
+            LogsBench.class,
+            NetworkBench.class
         })
 public final class BenchCommand {
     BenchCommand() {}

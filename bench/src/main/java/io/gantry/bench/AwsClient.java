@@ -1,0 +1,81 @@
+package io.gantry.bench;
+
+import io.gantry.common.wire.SigV4Signer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Calls the CloudWatch Logs and EC2 APIs of a local node. */
+record AwsClient(Api api) {
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    JsonObject logs(String operation, JsonObject input) throws IOException, InterruptedException {
+        var headers =
+                Map.of(
+                        "Content-Type",
+                        "application/x-amz-json-1.1",
+                        "X-Amz-Target",
+                        "Logs_20140328." + operation);
+        return new JsonObject(post("logs", headers, input.encode()));
+    }
+
+    /**
+     * Calls an EC2 action, given as a URL-encoded query, and returns the texts of such elements in
+     * the response.
+     */
+    List<String> ec2(String query, String element) throws IOException, InterruptedException {
+        var headers = Map.of("Content-Type", "application/x-www-form-urlencoded");
+        String response = post("ec2", headers, "Version=2016-11-15&Action=" + query);
+        List<String> values =
+                Pattern.compile("<" + element + ">([^<]*)<")
+                        .matcher(response)
+                        .results()
+                        .map(match -> match.group(1))
+                        .toList();
+        if (values.isEmpty()) {
+            throw new IOException("no " + element + " in " + response);
+        }
+        return values;
+    }
+
+    private String post(String service, Map<String, String> headers, String text)
+            throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + api.port());
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
+        var signed = new HashMap<>(headers);
+        signed.putAll(
+                SigV4Signer.sign(
+                        "POST",
+                        uri,
+                        headers,
+                        body,
+                        ApiRequest.KEY,
+                        ApiRequest.SECRET,
+                        null,
+                        "us-east-1",
+                        service,
+                        Instant.now()));
+        var request =
+                HttpRequest.newBuilder(uri)
+                        .timeout(Duration.ofMinutes(1))
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        signed.forEach(request::header);
+        HttpResponse<String> response =
+                HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() != 200) {
+            throw new IOException("HTTP " + response.statusCode() + ": " + response.body());
+        }
+        return response.body();
+    }
+}
