@@ -53,7 +53,8 @@ class BackupTest {
     @Test
     void aFileTellsWhatIsInIt() throws IOException {
         Backup.Summary summary = Backup.inspect(file);
-        assertThat(summary.format()).isEqualTo(SnapshotFile.FORMAT);
+        // The state is at feature level 1, which the previous release must be able to read.
+        assertThat(summary.format()).isEqualTo(1);
         assertThat(summary.release()).isEqualTo(Release.OWN.name()).matches("\\d+\\.\\d+\\..*");
         assertThat(summary.level()).isEqualTo(state.level());
         assertThat(summary.region()).isEqualTo("us-east-1");
