@@ -14,7 +14,7 @@ aws ecs register-task-definition --cli-input-json '{
   "containerDefinitions": [{
     "name": "web", "image": "gantry-sample:latest", "portMappings": [{"containerPort": 80}], "entryPoint": ["busybox", "sh", "-c"],
     "command": ["echo $GREETING $DB_USER >index.html; echo serving; exec busybox httpd -f"],
-    "linuxParameters": {"initProcessEnabled": true},
+    "stopTimeout": 2,
     "secrets": [
       {"name": "GREETING", "valueFrom": "/shop/greeting"},
       {"name": "DB_USER", "valueFrom": "arn:aws:secretsmanager:eu-west-1:111122223333:secret:shop/db-AbCdEf:user::"}],
