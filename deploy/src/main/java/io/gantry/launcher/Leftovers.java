@@ -90,7 +90,20 @@ final class Leftovers {
         }
     }
 
+    /** Podman refuses to remove a pause container while others still use its namespaces. */
     private static void removeAll(ContainerEngine engine, List<Container> containers) {
+        removeInParallel(engine, containers.stream().filter(each -> !isPause(each)).toList());
+        removeInParallel(engine, containers.stream().filter(Leftovers::isPause).toList());
+    }
+
+    private static boolean isPause(Container container) {
+        return container
+                .getLabels()
+                .getOrDefault("com.amazonaws.ecs.container-name", "")
+                .startsWith("~internal");
+    }
+
+    private static void removeInParallel(ContainerEngine engine, List<Container> containers) {
         try (ExecutorService some = Executors.newFixedThreadPool(AT_A_TIME)) {
             List<CompletableFuture<Void>> removals =
                     containers.stream()
