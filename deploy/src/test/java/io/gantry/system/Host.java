@@ -1,0 +1,186 @@
+package io.gantry.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.system.GantryScript.Result;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One machine of {@link Hosts}: its own network, processes, host name and {@code /run}. All other
+ * files are those of this machine. Commands run in {@link #directory}, which is also their home.
+ */
+final class Host {
+    /** The init process. When its input ends it exits, and the kernel kills all the others. */
+    private static final String INIT =
+            """
+            set -e
+            mount -t tmpfs tmpfs /run
+            mount -t sysfs sysfs /sys
+            echo localhost >/proc/sys/kernel/hostname
+            ip link set lo up
+            echo ready
+            cat >/dev/null
+            exit
+            """;
+
+    final Path directory;
+    final String address;
+
+    /** The variables of later commands. Only PATH is inherited. */
+    final Map<String, String> environment = new HashMap<>();
+
+    private final Process namespaces;
+
+    Host(Path directory, String address) throws IOException {
+        this.directory = Files.createDirectories(directory.toAbsolutePath());
+        this.address = address;
+        environment.put("PATH", System.getenv("PATH") + ":/usr/sbin:/sbin");
+        environment.put("HOME", this.directory.toString());
+        environment.put("AWS_EC2_METADATA_DISABLED", "true");
+        namespaces =
+                new ProcessBuilder(
+                                "unshare",
+                                "--net",
+                                "--uts",
+                                "--pid",
+                                "--mount-proc",
+                                "--kill-child",
+                                "bash",
+                                "-c",
+                                INIT)
+                        .redirectErrorStream(true)
+                        .start();
+        assertThat(namespaces.inputReader().readLine()).as("hosts need root").isEqualTo("ready");
+    }
+
+    /** Connects the device eth0, with this host's address, to a bridge of another host. */
+    void connect(Host lan, String bridge) throws IOException {
+        String port = directory.getFileName().toString();
+        // Outside of the PID namespace, in which this host's PID means nothing.
+        List<String> command =
+                List.of(
+                        "nsenter",
+                        "--net",
+                        "--target=" + lan.namespaces.pid(),
+                        "ip",
+                        "link",
+                        "add",
+                        port,
+                        "up",
+                        "master",
+                        bridge,
+                        "type",
+                        "veth",
+                        "peer",
+                        "name",
+                        "eth0",
+                        "netns",
+                        String.valueOf(namespaces.pid()));
+        assertThat(await(new ProcessBuilder(command).inheritIO().start())).isZero();
+        run("ip", "address", "add", address + "/24", "dev", "eth0");
+        run("ip", "link", "set", "eth0", "up");
+    }
+
+    /** The command line that runs the packaged {@code gantry}. */
+    static String[] gantry(String... arguments) {
+        List<String> command = new ArrayList<>(List.of(arguments));
+        command.addFirst(PackedProgram.directory().resolve("bin/gantry").toString());
+        return command.toArray(String[]::new);
+    }
+
+    /**
+     * Runs a command, fails unless it succeeds, and returns its output without outer white space.
+     */
+    String run(String... command) {
+        Result result = attempt(command);
+        assertThat(result.code()).as("%s%n%s", List.of(command), result.output()).isZero();
+        return result.output().strip();
+    }
+
+    /** Runs a command that may fail. */
+    Result attempt(String... command) {
+        try {
+            Path output = Files.createTempFile(directory, "output", ".txt");
+            var result = new Result(await(launch(output, command)), Files.readString(output));
+            Files.delete(output);
+            return result;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Starts a server, whose output is appended to the file {@code name}.log. */
+    Daemon start(String name, String... command) throws IOException {
+        return new Daemon(launch(directory.resolve(name + ".log"), command));
+    }
+
+    /** A server. Signals go to its main process alone, as with systemd's KillMode=process. */
+    record Daemon(Process nsenter) {
+        /** Sends SIGTERM and waits for the exit. */
+        void stop() {
+            main().destroy();
+            await(nsenter);
+        }
+
+        /** Sends SIGKILL and waits for the exit. */
+        void kill() {
+            main().destroyForcibly();
+            await(nsenter);
+        }
+
+        private ProcessHandle main() {
+            return nsenter.children()
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError("it has exited"));
+        }
+    }
+
+    private Process launch(Path output, String... command) throws IOException {
+        List<String> line =
+                new ArrayList<>(
+                        List.of(
+                                "nsenter",
+                                "--target=" + namespaces.pid(),
+                                "--net",
+                                "--mount",
+                                "--uts",
+                                "--pid=/proc/" + namespaces.pid() + "/ns/pid_for_children",
+                                "env",
+                                "--chdir=" + directory));
+        line.addAll(List.of(command));
+        var builder =
+                new ProcessBuilder(line)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        process.getOutputStream().close();
+        return process;
+    }
+
+    private static int await(Process process) {
+        return process.onExit()
+                .orTimeout(Patiently.LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .join()
+                .exitValue();
+    }
+
+    /** Kills all processes of this host and waits for that; its files stay. */
+    void close() {
+        try {
+            namespaces.getOutputStream().close();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        await(namespaces);
+    }
+}
