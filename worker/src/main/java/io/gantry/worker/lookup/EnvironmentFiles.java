@@ -61,7 +61,9 @@ final class EnvironmentFiles {
      */
     static Map<String, String> variablesIn(String text) {
         Map<String, String> variables = new TreeMap<>();
-        text.lines()
+        // Editors on Windows write a byte order mark, which is no part of the first name.
+        text.replaceFirst("^\uFEFF", "")
+                .lines()
                 .filter(line -> !line.startsWith("#"))
                 .forEach(
                         line -> {

@@ -98,6 +98,12 @@ final class LookupsTest {
     }
 
     @Test
+    void aByteOrderMarkIsNoPartOfTheFirstName() {
+        assertThat(EnvironmentFiles.variablesIn("\uFEFFA=1\r\nB=2"))
+                .isEqualTo(Map.of("A", "1", "B", "2"));
+    }
+
+    @Test
     void linesAreReadAsAmazonsAgentReadsThem() {
         assertThat(
                         EnvironmentFiles.variablesIn(
