@@ -344,6 +344,7 @@ class TasksTest {
                                 r.overrides(
                                         o ->
                                                 o.cpu("0.5 vCPU")
+                                                        .ephemeralStorage(e -> e.sizeInGiB(200))
                                                         .containerOverrides(
                                                                 c ->
                                                                         c.name("main")
@@ -354,6 +355,7 @@ class TasksTest {
         assertThat(task.cpu()).isEqualTo("512");
         assertThat(task.memory()).isEqualTo("256");
         assertThat(task.overrides().cpu()).isEqualTo("512");
+        assertThat(task.ephemeralStorage().sizeInGiB()).isEqualTo(200);
         assertThat(task.overrides().containerOverrides().getFirst().command())
                 .containsExactly("ls");
         assertThat(task.containers().getFirst().memory()).isEqualTo("256");
@@ -361,8 +363,11 @@ class TasksTest {
                 "Override for container named ghost is not a container in the TaskDefinition.",
                 r -> r.overrides(o -> o.containerOverrides(c -> c.name("ghost"))));
         refused(
-                "overrides.ephemeralStorage'",
-                r -> r.overrides(o -> o.ephemeralStorage(e -> e.sizeInGiB(30))));
+                "EphemeralStorage size should be at least 21",
+                r -> r.overrides(o -> o.ephemeralStorage(e -> e.sizeInGiB(20))));
+        refused(
+                "EphemeralStorage size should be at most 200",
+                r -> r.overrides(o -> o.ephemeralStorage(e -> e.sizeInGiB(201))));
         refused(
                 "at least 6",
                 r -> r.overrides(o -> o.containerOverrides(c -> c.name("main").memory(1))));

@@ -1,6 +1,5 @@
 package io.gantry.control.services.ecs.api.definition;
 
-import io.gantry.control.services.ecs.api.common.ApiErrors;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -65,13 +64,14 @@ public final class FargateRules {
     }
 
     /** Validates the size of a task's storage. It is only stored: tasks share the worker's disk. */
-    static @Nullable EphemeralStorage checkStorage(@Nullable EphemeralStorage storage) {
+    static @Nullable EphemeralStorage checkStorage(
+            @Nullable EphemeralStorage storage, Function<String, EcsException> error) {
         Integer size = storage == null ? null : storage.sizeInGiB();
         if (size != null && size < MIN_STORAGE_GIB) {
-            throw ApiErrors.client("EphemeralStorage size should be at least " + MIN_STORAGE_GIB);
+            throw error.apply("EphemeralStorage size should be at least " + MIN_STORAGE_GIB);
         }
         if (size != null && size > MAX_STORAGE_GIB) {
-            throw ApiErrors.client("EphemeralStorage size should be at most " + MAX_STORAGE_GIB);
+            throw error.apply("EphemeralStorage size should be at most " + MAX_STORAGE_GIB);
         }
         return storage;
     }

@@ -22,7 +22,13 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 public final class Overrides {
     private static final int MOST_BYTES = 8_192;
     private static final Set<String> TASK_MEMBERS =
-            Set.of("containerOverrides", "cpu", "memory", "taskRoleArn", "executionRoleArn");
+            Set.of(
+                    "containerOverrides",
+                    "cpu",
+                    "memory",
+                    "taskRoleArn",
+                    "executionRoleArn",
+                    "ephemeralStorage");
     private static final Set<String> CONTAINER_MEMBERS =
             Set.of(
                     "name",
@@ -54,6 +60,7 @@ public final class Overrides {
         }
         Roles.check(given.taskRoleArn(), ApiErrors::invalid);
         Roles.check(given.executionRoleArn(), ApiErrors::invalid);
+        FargateRules.checkStorage(given.ephemeralStorage(), ApiErrors::invalid);
         TaskOverride checked =
                 given.toBuilder()
                         .cpu(Sizes.cpu(given.cpu(), ApiErrors::invalid))

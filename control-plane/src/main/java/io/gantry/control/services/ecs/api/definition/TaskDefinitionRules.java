@@ -185,7 +185,9 @@ public final class TaskDefinitionRules {
                         .pidMode(request.pidMode())
                         .ipcMode(request.ipcMode())
                         .runtimePlatform(request.runtimePlatform())
-                        .ephemeralStorage(FargateRules.checkStorage(request.ephemeralStorage()))
+                        .ephemeralStorage(
+                                FargateRules.checkStorage(
+                                        request.ephemeralStorage(), ApiErrors::client))
                         .enableFaultInjection(request.enableFaultInjection());
         if (request.hasRequiresCompatibilities()) {
             builder.requiresCompatibilities(request.requiresCompatibilities());

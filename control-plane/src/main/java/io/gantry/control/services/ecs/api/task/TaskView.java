@@ -21,8 +21,10 @@ import software.amazon.awssdk.services.ecs.model.Connectivity;
 import software.amazon.awssdk.services.ecs.model.Container;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.ContainerOverride;
+import software.amazon.awssdk.services.ecs.model.EphemeralStorage;
 import software.amazon.awssdk.services.ecs.model.HealthStatus;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
+import software.amazon.awssdk.services.ecs.model.TaskOverride;
 
 /** Tasks as ECS describes them. */
 public final class TaskView {
@@ -55,6 +57,7 @@ public final class TaskView {
                         .desiredStatus(task.desired().name())
                         .cpu(Integer.toString(task.footprint().resources().cpuUnits()))
                         .memory(Integer.toString(task.footprint().resources().memoryMib()))
+                        .ephemeralStorage(storage(task))
                         .containers(containers(task))
                         .connectivity(
                                 worker != null && worker.connected()
@@ -93,6 +96,15 @@ public final class TaskView {
     private @Nullable TaskDefinition definition(Task task) {
         TaskDefinitionRow row = state.taskDefinitions().get(task.taskDefinition());
         return row == null ? null : row.definition();
+    }
+
+    private @Nullable EphemeralStorage storage(Task task) {
+        TaskOverride overrides = task.overrides();
+        if (overrides != null && overrides.ephemeralStorage() != null) {
+            return overrides.ephemeralStorage();
+        }
+        TaskDefinition definition = definition(task);
+        return definition == null ? null : definition.ephemeralStorage();
     }
 
     /** When the task last became CONNECTED: with its agent, or at its start if that was later. */
