@@ -7,6 +7,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import io.gantry.common.check.Check;
+import io.gantry.common.net.TestRegistry;
 import io.gantry.worker.runtime.NamedFailureException;
 import io.gantry.worker.runtime.RegistryLogin;
 import java.io.IOException;

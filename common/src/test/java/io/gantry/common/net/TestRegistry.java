@@ -1,4 +1,4 @@
-package io.gantry.worker.docker;
+package io.gantry.common.net;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A registry of images on this machine, which engines reach without TLS. Images are made of one
  * layer with one file in it; their digests are those of the manifests it serves.
  */
-final class TestRegistry implements AutoCloseable {
+public final class TestRegistry implements AutoCloseable {
     private static final String MANIFEST = "application/vnd.docker.distribution.manifest.v2+json";
     private static final int BLOCK = 512;
 
@@ -47,9 +47,9 @@ final class TestRegistry implements AutoCloseable {
     private volatile int failureStatus = 500;
     private volatile boolean stalls;
     private volatile @Nullable String authorization;
-    final List<String> requests = new CopyOnWriteArrayList<>();
+    public final List<String> requests = new CopyOnWriteArrayList<>();
 
-    TestRegistry() throws IOException {
+    public TestRegistry() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(threads);
         server.createContext("/v2/", this::answer);
@@ -58,7 +58,7 @@ final class TestRegistry implements AutoCloseable {
         inBackground(this::receive);
     }
 
-    String host() {
+    public String host() {
         return "127.0.0.1:" + door.getLocalPort();
     }
 
@@ -106,12 +106,13 @@ final class TestRegistry implements AutoCloseable {
     }
 
     /** Puts an image with a layer of random-looking bytes there; returns its digest. */
-    String put(String repository, String tag, String content) throws IOException {
+    public String put(String repository, String tag, String content) throws IOException {
         return put(repository, tag, "content", content.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Puts an image with one file there; returns its digest. */
-    String put(String repository, String tag, String file, byte[] content) throws IOException {
+    public String put(String repository, String tag, String file, byte[] content)
+            throws IOException {
         byte[] layer = tar(file, content);
         ByteArrayOutputStream zipped = new ByteArrayOutputStream();
         try (GZIPOutputStream zip = new GZIPOutputStream(zipped)) {
@@ -142,26 +143,26 @@ final class TestRegistry implements AutoCloseable {
     }
 
     /** The next so many manifests are refused. */
-    void fail(int times, int status) {
+    public void fail(int times, int status) {
         failures.set(times);
         failureStatus = status;
     }
 
     /** Layers are promised and never come. */
-    void stall() {
+    public void stall() {
         stalls = true;
     }
 
-    void require(String username, String password) {
+    public void require(String username, String password) {
         byte[] login = (username + ':' + password).getBytes(StandardCharsets.UTF_8);
         authorization = "Basic " + Base64.getEncoder().encodeToString(login);
     }
 
-    long manifestsAsked() {
+    public long manifestsAsked() {
         return requests.stream().filter(one -> one.contains("/manifests/")).count();
     }
 
-    long blobsAsked() {
+    public long blobsAsked() {
         return requests.stream().filter(one -> one.contains("/blobs/")).count();
     }
 
@@ -269,7 +270,7 @@ final class TestRegistry implements AutoCloseable {
         System.arraycopy(bytes, 0, header, at, bytes.length);
     }
 
-    static String digest(byte[] content) {
+    public static String digest(byte[] content) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(content);
             return "sha256:" + HexFormat.of().formatHex(hash);
