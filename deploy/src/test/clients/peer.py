@@ -1,5 +1,6 @@
 """The task of ThreeHostsIT. Port 5432 answers other tasks; port 80 takes the test's requests."""
 
+import os
 import socket
 import threading
 import time
@@ -68,7 +69,11 @@ class Requests(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(reply.encode())
 
+    def log_message(self, *arguments):
+        """The greeting is the only log line."""
 
+
+print(os.environ["GREETING"], flush=True)
 # The HTTP server looks up its own name, and the test's network has no name server.
 socket.getfqdn = str
 start(accept, socket.create_server(("", PORT)))

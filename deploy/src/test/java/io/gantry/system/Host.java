@@ -23,6 +23,9 @@ final class Host {
             """
             set -e
             mount -t tmpfs tmpfs /run
+            # JVMs name these files after their PIDs, which hosts have in common.
+            mkdir -p /tmp/hsperfdata_root
+            mount -t tmpfs -o mode=755 tmpfs /tmp/hsperfdata_root
             mount -t sysfs sysfs /sys
             echo localhost >/proc/sys/kernel/hostname
             ip link set lo up

@@ -20,7 +20,11 @@ final class ThreeHostsIT {
             """
             {"family":"peer","requiresCompatibilities":["FARGATE"],"networkMode":"awsvpc",
              "cpu":"256","memory":"512","containerDefinitions":[{"name":"peer","image":"host",
-             "command":["python3","-S","%s"],"portMappings":[{"containerPort":80}]}]}
+             "command":["python3","-S","%s"],"portMappings":[{"containerPort":80}],
+             "secrets":[{"name":"GREETING","valueFrom":"/greeting"}],
+             "logConfiguration":{"logDriver":"awslogs","options":{"awslogs-group":"peers",
+              "awslogs-region":"us-east-1","awslogs-stream-prefix":"ecs","awslogs-create-group":"true"}}}],
+             "executionRoleArn":"arn:aws:iam::000000000000:role/execution"}
             """
                     .formatted(PEER);
 
@@ -40,6 +44,7 @@ final class ThreeHostsIT {
             aws(
                     "ecs register-task-definition --cli-input-json "
                             + DEFINITION.replaceAll("\\s", ""));
+            aws("ssm put-parameter --name /greeting --type SecureString --value hello");
             String web = createGroup("web");
             String other = createGroup("other");
             changeRule("authorize", web, web);
@@ -84,6 +89,7 @@ final class ThreeHostsIT {
             installation.awaitReady(leader);
             assertTrafficContinues(peers);
             assertThat(runningTasks("web")).isEqualTo(tasks);
+            assertEachTaskLoggedItsSecretOnce(5);
 
             for (String service : List.of("web", "other", "late")) {
                 aws("ecs delete-service --force --service " + service);
@@ -203,6 +209,12 @@ final class ThreeHostsIT {
         String answer = ask(peer, "watched/");
         assertThat(answer).as("exchanges of %s", peer).containsOnlyDigits();
         return Integer.parseInt(answer);
+    }
+
+    private void assertEachTaskLoggedItsSecretOnce(int tasks) {
+        String query = "logs filter-log-events --log-group-name peers --query events[].message";
+        Patiently.awaitTrue("all have logged", () -> aws(query).split("\t", -1).length >= tasks);
+        assertThat(aws(query).split("\t", -1)).hasSize(tasks).containsOnly("hello");
     }
 
     private static void awaitNoNetworkState(Host host) {
