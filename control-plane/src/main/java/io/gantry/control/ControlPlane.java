@@ -16,10 +16,10 @@ import io.gantry.control.admin.FaultCalls;
 import io.gantry.control.admin.InterruptWorker;
 import io.gantry.control.admin.KeyCalls;
 import io.gantry.control.admin.MemberCalls;
+import io.gantry.control.admin.PeerClient;
 import io.gantry.control.admin.PlanCall;
 import io.gantry.control.admin.RegionalCall;
 import io.gantry.control.admin.SaveSnapshot;
-import io.gantry.control.admin.StatusClient;
 import io.gantry.control.admin.TransferLeadership;
 import io.gantry.control.admin.Why;
 import io.gantry.control.aws.NodeContext;
@@ -132,8 +132,10 @@ public final class ControlPlane implements AutoCloseable {
         var metrics = new Metrics();
         CommandLog commands = metrics.metered(raft, clock);
         var credentials = new RootCredentials(config.rootCredentials());
-        NodeStorage storage = NodeStorage.open(config, raft, closing);
-        var keys = closing.on(new KeyReplication(raft, config.node(), config.dataDirectory()));
+        var peerClient = closing.on(new PeerClient());
+        var peerCalls = new PeerCalls(raft, config.node(), peerClient);
+        NodeStorage storage = NodeStorage.open(config, peerCalls, closing);
+        var keys = closing.on(new KeyReplication(raft, peerCalls, config.dataDirectory()));
         var context =
                 new NodeContext(
                         config.node(),
@@ -216,9 +218,9 @@ public final class ControlPlane implements AutoCloseable {
                         apis,
                         observer(metrics, audit));
         Map<String, OperatorCall> operatorCalls =
-                operatorCalls(raft, closing.on(new StatusClient()), commands, ids, random);
+                operatorCalls(raft, peerClient, commands, ids, random);
         operatorCalls.putAll(new FaultCalls(raft, commands, apis, random).byName());
-        operatorCalls.put(KeyPeers.CALL, keys);
+        operatorCalls.put(KeyPeers.CALL, peerCalls.restrictCall(keys));
         Map<String, HttpServer.Upgrade> upgrades = new HashMap<>(streams.upgrades());
         upgrades.putAll(channels.upgrades());
         upgrades.put(
@@ -235,7 +237,9 @@ public final class ControlPlane implements AutoCloseable {
                                 config.records().eventRetention(),
                                 config.records().eventSpace(),
                                 caller -> Callers.realm(raft.state(), caller),
-                                closing.on(new EventPeers(raft, config.node()))));
+                                new EventPeers(peerCalls)));
+        downloads.computeIfPresent(
+                EventPeers.CALL, (_, copies) -> peerCalls.restrictDownload(copies));
         downloads.put("snapshot", closing.on(new SaveSnapshot(raft, clock)));
         downloads.putAll(storage.downloads());
         downloads.put("audit", audit.download());
@@ -271,8 +275,8 @@ public final class ControlPlane implements AutoCloseable {
     private static Dispatcher.Observer observer(Metrics metrics, AuditLog audit) {
         return new Dispatcher.Observer() {
             @Override
-            public void answered(String operation, String code, long nanos) {
-                metrics.answered(operation, code, nanos);
+            public void answered(String service, String operation, String code, long nanos) {
+                metrics.answered(service, operation, code, nanos);
             }
 
             @Override
@@ -284,7 +288,7 @@ public final class ControlPlane implements AutoCloseable {
 
     private static Map<String, OperatorCall> operatorCalls(
             RaftNode raft,
-            StatusClient client,
+            PeerClient client,
             CommandLog commands,
             IdSource ids,
             RandomGenerator random) {

@@ -1,7 +1,7 @@
 package io.gantry.control;
 
 import io.gantry.common.wire.HttpReply;
-import io.gantry.control.admin.StatusClient;
+import io.gantry.control.admin.PeerClient;
 import io.gantry.control.http.HttpServer.Page;
 import io.gantry.control.http.WaitingRoom;
 import io.gantry.control.kernel.raft.RaftNode;
@@ -45,7 +45,7 @@ final class Joining {
                 .log("looks for the control plane that it is to be added to");
         Vertx vertx = Vertx.vertx();
         var room = new WaitingRoom(vertx, config.listen(), config.self().basePort(), pages());
-        try (var client = new StatusClient()) {
+        try (var client = new PeerClient()) {
             return await(client);
         } finally {
             room.close();
@@ -53,7 +53,7 @@ final class Joining {
         }
     }
 
-    private UUID await(StatusClient client) throws IOException {
+    private UUID await(PeerClient client) throws IOException {
         while (true) {
             for (String address : config.join()) {
                 JsonNode status = client.status(address);

@@ -1,12 +1,10 @@
 package io.gantry.control;
 
-import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.crypto.KeyFile;
 import io.gantry.control.aws.crypto.KeyUnavailableException;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.raft.RaftNode;
-import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorRefused;
 import java.nio.file.Path;
@@ -25,14 +23,13 @@ final class KeyReplication implements OperatorCall, AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
 
     private final RaftNode raft;
-    private final KeyPeers peers;
     private final Keyring keyring;
     private final Thread copier;
 
-    KeyReplication(RaftNode raft, String self, Path dataDirectory) {
+    KeyReplication(RaftNode raft, PeerCalls peers, Path dataDirectory) {
         this.raft = raft;
-        peers = new KeyPeers(raft, self);
-        keyring = new Keyring(new KeyFile(dataDirectory.resolve("secrets-key")), peers);
+        keyring =
+                new Keyring(new KeyFile(dataDirectory.resolve("secrets-key")), new KeyPeers(peers));
         copier = Thread.ofVirtual().name("key-replication").start(this::copyMissingKeys);
     }
 
@@ -64,11 +61,7 @@ final class KeyReplication implements OperatorCall, AutoCloseable {
     }
 
     @Override
-    public JsonNode answer(JsonNode request, Identity caller) {
-        InstallationIdentity realm = raft.state().realm();
-        if (realm == null || !realm.rootKey().id().equals(caller.accessKey())) {
-            throw OperatorRefused.denied("Only the root key may exchange encryption keys.");
-        }
+    public JsonNode answer(JsonNode request) {
         try {
             return KeyPeers.encode(keyring.merge(KeyPeers.decode(request)));
         } catch (KeyUnavailableException unusable) {
@@ -77,13 +70,7 @@ final class KeyReplication implements OperatorCall, AutoCloseable {
     }
 
     @Override
-    public JsonNode answer(JsonNode request) {
-        return answer(request, Identity.ANONYMOUS);
-    }
-
-    @Override
     public void close() {
         copier.interrupt();
-        peers.close();
     }
 }

@@ -4,7 +4,6 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.blob.S3BlobStore;
 import io.gantry.control.kernel.blob.DirectoryBlobStore;
 import io.gantry.control.kernel.blob.ReplicatedBlobStore;
-import io.gantry.control.kernel.raft.RaftNode;
 import io.gantry.control.operator.OperatorDownload;
 import java.io.IOException;
 import java.util.Map;
@@ -15,7 +14,7 @@ import java.util.Map;
  * @param downloads the calls that the store answers for other nodes
  */
 record NodeStorage(NodeContext.Storage storage, Map<String, OperatorDownload> downloads) {
-    static NodeStorage open(ControlPlaneConfig config, RaftNode raft, Closing closing)
+    static NodeStorage open(ControlPlaneConfig config, PeerCalls calls, Closing closing)
             throws IOException {
         long quota = config.storage().logQuotaBytes();
         S3BlobStore.Config s3 = config.storage().s3();
@@ -27,7 +26,7 @@ record NodeStorage(NodeContext.Storage storage, Map<String, OperatorDownload> do
         var local =
                 new DirectoryBlobStore(
                         config.dataDirectory().resolve("blobs"), 2 * config.minFreeSpace());
-        BlobPeers peers = closing.on(new BlobPeers(raft, config.node(), local));
+        var peers = new BlobPeers(calls, config.node(), local);
         return new NodeStorage(
                 new NodeContext.Storage(new ReplicatedBlobStore(local, peers::others), quota),
                 peers.downloads());

@@ -95,7 +95,7 @@ public final class TestNode {
                         new NodeLogic.Choices(() -> identity, Policy.DEFAULT, ecs));
         dispatcher =
                 new Dispatcher(
-                        Authentication.none(), Modules.apis(logic.modules()), (_, _, _) -> {});
+                        Authentication.none(), Modules.apis(logic.modules()), (_, _, _, _) -> {});
         time.advance(Duration.ofMillis(1));
     }
 

@@ -105,7 +105,7 @@ final class RequestFaultsCommand implements Runnable {
                 names = "--operation",
                 paramLabel = "NAME",
                 description =
-                        "such as RunTask, Describe* or * for all (default: ${DEFAULT-VALUE}); with"
+                        "such as RunTask, Describe*, logs:TagResource, logs:* or * for all (default: ${DEFAULT-VALUE}); with"
                                 + " --cluster only requests that name that cluster")
         private String operation = "*";
 

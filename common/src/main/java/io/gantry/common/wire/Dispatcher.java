@@ -43,10 +43,11 @@ public final class Dispatcher {
         /**
          * A reply is ready to be sent.
          *
+         * @param service the signing name of the API; empty for what is not served
          * @param operation as the SDK spells it; "Unknown" for what is not served
          * @param code that of the error told to the client, "OK", or "NoAnswer"
          */
-        void answered(String operation, String code, long nanos);
+        void answered(String service, String operation, String code, long nanos);
 
         /** The same with everything that is known of it, for a record of who did what. */
         default void answered(Answered call) {}
@@ -57,7 +58,7 @@ public final class Dispatcher {
      *
      * @param id as the client was told
      * @param service the signing name of the API; empty for what is not served
-     * @param operation as in {@link Observer#answered(String, String, long)}
+     * @param operation as in {@link Observer#answered(String, String, String, long)}
      * @param identity null if nobody knows who sent it
      * @param input null if it could not be read
      * @param output null if it failed
@@ -253,13 +254,17 @@ public final class Dispatcher {
 
         private void observe(String code, @Nullable Problem problem) {
             String name = operation == null ? "Unknown" : operation.name();
-            observer.answered(
-                    name, passage.unanswered() ? "NoAnswer" : code, System.nanoTime() - startNanos);
             Api api = call == null ? null : call.api();
+            String service = api == null ? "" : api.signingName();
+            observer.answered(
+                    service,
+                    name,
+                    passage.unanswered() ? "NoAnswer" : code,
+                    System.nanoTime() - startNanos);
             observer.answered(
                     new Answered(
                             id,
-                            api == null ? "" : api.signingName(),
+                            service,
                             name,
                             request,
                             identity,

@@ -119,7 +119,7 @@ class ClientRoundTripTest {
     private static <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(
             B builder, Api api) {
         var authentication = new SigV4((_, _) -> SECRET, Clock.system());
-        var dispatcher = new Dispatcher(authentication, List.of(api), (_, _, _) -> {});
+        var dispatcher = new Dispatcher(authentication, List.of(api), (_, _, _, _) -> {});
         var credentials = AwsBasicCredentials.create("AKID", SECRET);
         return builder.httpClient(new MemoryHttpClient(dispatcher))
                 .region(Region.EU_CENTRAL_1)

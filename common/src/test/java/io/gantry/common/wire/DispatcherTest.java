@@ -62,7 +62,7 @@ class DispatcherTest {
         return new Dispatcher(
                 authentication,
                 List.of(ecs(), sts()),
-                (operation, code, nanos) -> {
+                (_, operation, code, nanos) -> {
                     assertThat(nanos).isPositive();
                     observed.add(operation + " " + code);
                 });
@@ -198,7 +198,7 @@ class DispatcherTest {
                                     }
                                     return ListClustersResponse.builder().clusterArns("x").build();
                                 });
-        var ec2 = new Dispatcher(Authentication.none(), List.of(api), (_, _, _) -> {});
+        var ec2 = new Dispatcher(Authentication.none(), List.of(api), (_, _, _, _) -> {});
         String action = "Version=2016-11-15&Action=ListClusters";
 
         assertThat(text(ec2.dispatch(form(action))))

@@ -140,12 +140,22 @@ public final class FaultCalls {
     private void checkKnown(RequestFault fault) {
         List<Api> asked =
                 apis.stream()
-                        .filter(api -> api.operations().stream().anyMatch(fault::means))
+                        .filter(
+                                api ->
+                                        api.operations().stream()
+                                                .anyMatch(
+                                                        name ->
+                                                                fault.matches(
+                                                                        api.signingName(), name)))
                         .toList();
         if (asked.isEmpty()) {
             throw OperatorRefused.invalid(
-                    "There is no operation '%s'; names are written as in RunTask, and may end with *."
+                    "There is no operation '%s'; names are written as in RunTask or ecs:RunTask, and may end with *."
                             .formatted(fault.operation()));
+        }
+        if (fault.operation().contains(":") && replica.state().level() < 2) {
+            throw OperatorRefused.invalid(
+                    "An operation can have a service prefix once all nodes are upgraded (feature level 2).");
         }
         String error = fault.error();
         if (error != null

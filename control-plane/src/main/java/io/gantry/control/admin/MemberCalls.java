@@ -19,9 +19,9 @@ import tools.jackson.databind.node.ObjectNode;
 /** What operators ask about the members, and how they change them. */
 public final class MemberCalls {
     private final Membership membership;
-    private final StatusClient client;
+    private final PeerClient client;
 
-    public MemberCalls(Membership membership, StatusClient client) {
+    public MemberCalls(Membership membership, PeerClient client) {
         this.membership = membership;
         this.client = client;
     }

@@ -29,11 +29,11 @@ public final class Metrics implements Dispatcher.Observer {
     private final CollectorRegistry registry = new CollectorRegistry();
     private final Counter requests =
             Counter.build("gantry_api_requests_total", "API requests by operation and outcome.")
-                    .labelNames("operation", "code")
+                    .labelNames("operation", "code", "service")
                     .register(registry);
     private final Histogram latency =
             Histogram.build("gantry_api_request_seconds", "Time to answer an API request.")
-                    .labelNames("operation")
+                    .labelNames("operation", "service")
                     .buckets(.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5)
                     .register(registry);
 
@@ -45,9 +45,9 @@ public final class Metrics implements Dispatcher.Observer {
     }
 
     @Override
-    public void answered(String operation, String code, long nanos) {
-        requests.labels(operation, code).inc();
-        latency.labels(operation).observe(nanos / NANOS_PER_SECOND);
+    public void answered(String service, String operation, String code, long nanos) {
+        requests.labels(operation, code, service).inc();
+        latency.labels(operation, service).observe(nanos / NANOS_PER_SECOND);
     }
 
     /** The same log, with its submissions measured; call once. */

@@ -74,6 +74,15 @@ class FaultCallsTest {
     }
 
     @Test
+    void aServicePrefixNeedsFeatureLevelTwo() {
+        String request = "{'operation':'ecs:RunTask','latency':'1s'}";
+        assertThatThrownBy(() -> call("faults-add", request)).hasMessageContaining("level 2");
+        var _ = log.submit(new Command.RaiseLevel(2)).join();
+        call("faults-add", request);
+        assertThat(only().operation()).isEqualTo("ecs:RunTask");
+    }
+
+    @Test
     void itEndsWithItsTime() {
         call("faults-add", "{'latency':'1s','for':'10m'}");
         time.advance(Duration.ofMinutes(9));
@@ -118,6 +127,7 @@ class FaultCallsTest {
                 "{'error':'NoSuchThing'}|ecs has no error 'NoSuchThing'",
                 "{'error':'EcsException'}|ecs has no error",
                 "{'error':'ServerException','operation':'Runtask'}|no operation 'Runtask'",
+                "{'error':'ServerException','operation':'logs:RunTask'}|no operation 'logs:RunTask'",
                 "{'error':'ServerException','rate':0}|'rate'",
                 "{'error':'ServerException','rate':1.1}|'rate'",
                 "{'error':'ServerException','times':-1}|'times'",

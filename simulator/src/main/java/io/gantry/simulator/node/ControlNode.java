@@ -141,7 +141,7 @@ public final class ControlNode {
                                         world.beginning().hooks())));
         var dispatcher =
                 new Dispatcher(
-                        Authentication.none(), Modules.apis(logic.modules()), (_, _, _) -> {});
+                        Authentication.none(), Modules.apis(logic.modules()), (_, _, _, _) -> {});
         life = new Life(program, log, logic, dispatcher, live);
         log.start();
     }

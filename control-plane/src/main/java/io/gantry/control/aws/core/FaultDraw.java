@@ -17,7 +17,8 @@ public final class FaultDraw {
      * @param cluster the name of the one that it is about; null if it is about none
      * @param agent whether an agent or a worker has sent it
      */
-    public record Target(String operation, @Nullable String cluster, boolean agent) {}
+    public record Target(
+            String service, String operation, @Nullable String cluster, boolean agent) {}
 
     /** Those that can hit a request. */
     public static Stream<RequestFault> candidates(
@@ -25,7 +26,7 @@ public final class FaultDraw {
         return faults.filter(
                 fault ->
                         fault.lasts(nowMillis)
-                                && fault.means(target.operation())
+                                && fault.matches(target.service(), target.operation())
                                 && (fault.agents() || !target.agent())
                                 && (fault.cluster() == null
                                         || fault.cluster().equals(target.cluster())));

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Something that an operator wants to go wrong with requests, so that clients can be tested.
  *
- * @param operation as the SDK spells it; a {@code *} at the end stands for any rest
+ * @param operation as the SDK spells it; a {@code *} at the end stands for any rest. A prefix such
+ *     as {@code logs:} limits it to the service of that signing name.
  * @param error what requests fail with: the name of an error, {@link #CONNECTION_RESET} or {@link
  *     #LOST_RESPONSE}; null if they are only slow
  * @param rate the share of requests that are hit, above 0 and up to 1
@@ -34,11 +35,12 @@ public record RequestFault(
     /** The connection is closed after the request was carried out. */
     public static final String LOST_RESPONSE = "lost-response";
 
-    /** Whether operations of this name are meant. */
-    public boolean means(String name) {
+    /** Whether it applies to this operation of the service with this signing name. */
+    public boolean matches(String service, String name) {
+        String target = operation.contains(":") ? service + ':' + name : name;
         return operation.endsWith("*")
-                ? name.startsWith(operation.substring(0, operation.length() - 1))
-                : name.equals(operation);
+                ? target.startsWith(operation.substring(0, operation.length() - 1))
+                : target.equals(operation);
     }
 
     /** Whether it has not ended by itself. */

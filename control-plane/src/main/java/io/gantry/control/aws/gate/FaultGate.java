@@ -87,7 +87,11 @@ public final class FaultGate implements Gate {
         }
         boolean agent = origin != Origin.CLIENT || agentOperations.contains(visit.operation());
         var target =
-                new FaultDraw.Target(visit.operation(), ClusterNames.of(visit.request()), agent);
+                new FaultDraw.Target(
+                        visit.api().signingName(),
+                        visit.operation(),
+                        ClusterNames.of(visit.request()),
+                        agent);
         List<RequestFault> candidates =
                 FaultDraw.candidates(faults.values(), target, clock.nowMillis())
                         .filter(fault -> fault.error() == null || refusal(visit, fault) != null)

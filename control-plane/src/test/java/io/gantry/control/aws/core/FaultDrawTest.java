@@ -25,6 +25,11 @@ class FaultDrawTest {
         "Describe*,,false,DescribeTasks,web,false,1,true",
         "Describe*,,false,ListTasks,web,false,1,false",
         "*,,false,ListTasks,,false,1,true",
+        "ecs:TagResource,,false,TagResource,,false,1,true",
+        "logs:TagResource,,false,TagResource,,false,1,false",
+        "ecs:*,,false,TagResource,,false,1,true",
+        "logs:*,,false,TagResource,,false,1,false",
+        "e*,,false,TagResource,,false,1,false",
         "*,web,false,ListTasks,web,false,1,true",
         "*,web,false,ListTasks,shop,false,1,false",
         "*,web,false,TagResource,,false,1,false",
@@ -42,7 +47,7 @@ class FaultDrawTest {
             long now,
             boolean meant) {
         var fault = new RequestFault("f", operation, "X", 1, 0, 0, cluster, 0, agents, 1_000);
-        var target = new FaultDraw.Target(asked, about, byAgent);
+        var target = new FaultDraw.Target("ecs", asked, about, byAgent);
         assertThat(FaultDraw.candidates(Stream.of(fault), target, now).count())
                 .isEqualTo(meant ? 1 : 0);
     }

@@ -1,6 +1,7 @@
 package io.gantry.control.aws.gate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.gantry.common.wire.Origin;
@@ -38,6 +39,15 @@ class FaultsOverHttpTest {
         var fault =
                 new RequestFault("f-1", operation, error, 1, delay, delay, null, times, false, 0);
         node.submit(new FaultState.AddRequestFault(fault, 0));
+    }
+
+    @Test
+    void aServicePrefixSelectsTheService() {
+        fault("logs:ListClusters", "ClientException", 0, 0);
+        assertThat(ecs.listClusters().sdkHttpResponse().statusCode()).isEqualTo(200);
+        node.submit(new FaultState.RemoveRequestFault(null));
+        fault("ecs:ListClusters", "ClientException", 0, 0);
+        assertThatThrownBy(ecs::listClusters).hasMessageContaining("f-1");
     }
 
     private HttpResponse<String> list(String userAgent) throws IOException, InterruptedException {

@@ -88,7 +88,8 @@ final class FaultyNode implements AutoCloseable {
                                         ActionClass.AGENT_MODIFY.operations(),
                                         pauses::add),
                                 List.of(api),
-                                (operation, code, nanos) -> outcomes.add(operation + ' ' + code)),
+                                (_, operation, code, nanos) ->
+                                        outcomes.add(operation + ' ' + code)),
                         Map.of(),
                         Map.of(),
                         new OperatorApi(Authentication.none(), Map.of()),

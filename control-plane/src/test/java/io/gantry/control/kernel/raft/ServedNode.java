@@ -60,7 +60,7 @@ final class ServedNode implements AutoCloseable {
                         new Dispatcher(
                                 signatures,
                                 List.of(new EcsApi(context).api()),
-                                (operation, code, nanos) -> {}),
+                                (_, operation, code, nanos) -> {}),
                         Map.of(),
                         Map.of(),
                         new OperatorApi(signatures, Map.of()),

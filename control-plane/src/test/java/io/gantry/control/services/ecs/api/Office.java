@@ -110,7 +110,7 @@ final class Office {
                                 sessions.apis().getLast(),
                                 new DeployApi(context).api(),
                                 new StsApi(log).api()),
-                        (_, code, _) -> codes.merge(code, 1, Integer::sum));
+                        (_, _, code, _) -> codes.merge(code, 1, Integer::sum));
         this.ecs = client(EcsClient.builder(), "us-east-1", "AKIA");
         this.sts = client(StsClient.builder(), "us-east-1", "AKIA");
     }
