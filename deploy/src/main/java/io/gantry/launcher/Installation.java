@@ -3,11 +3,14 @@ package io.gantry.launcher;
 import com.sun.management.OperatingSystemMXBean;
 import io.gantry.common.config.Settings;
 import io.gantry.launcher.Member.Kind;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -263,11 +266,7 @@ record Installation(
                 cpu: %d
                 memory: %d
                 metadata-port: %d
-                awsvpc: auto
-                tunnel-address: %s
-                tunnel-port: %d
-                public-range: %s
-                attributes: %s=%s
+                %sattributes: %s=%s
                 clock-offset-file: %s
                 """
                 .formatted(
@@ -280,12 +279,45 @@ record Installation(
                         machine.getAvailableProcessors() * 1_024 / workers,
                         (machine.getTotalMemorySize() >> 20) / workers,
                         worker.port(),
-                        Member.HOST,
-                        tunnelPort(worker),
-                        publicRange(worker),
+                        networkSettings(worker),
                         WORKER_NAME,
                         worker.name(),
                         quoted(layout.clockOffset(worker).toString()));
+    }
+
+    private String networkSettings(Member worker) {
+        return """
+  awsvpc: auto
+  tunnel-address: %s
+  tunnel-port: %d
+  public-range: %s
+  """
+                .formatted(Member.HOST, tunnelPort(worker), publicRange(worker));
+    }
+
+    /** Adds the network settings that a worker's file lacks, and keeps all that it has. */
+    void addMissingSettings(Member worker) {
+        Path file = layout.config(worker);
+        String present;
+        try {
+            present = Files.readString(file);
+        } catch (IOException unreadable) {
+            throw new Failure("Cannot read %s: %s".formatted(file, unreadable), unreadable);
+        }
+        Settings settings = Settings.of(file, Map.of());
+        String missing =
+                networkSettings(worker)
+                        .lines()
+                        .filter(line -> settings.text(settingName(line), "").isEmpty())
+                        .map(line -> line + '\n')
+                        .collect(Collectors.joining());
+        if (!missing.isEmpty()) {
+            Layout.write(file, present.stripTrailing() + '\n' + missing);
+        }
+    }
+
+    private static String settingName(String line) {
+        return line.substring(0, line.indexOf(':')).replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     static int tunnelPort(Member worker) {

@@ -41,7 +41,9 @@ final class TasksCommand implements Callable<Integer> {
                 case ALIVE -> !last.equals("STOPPED");
                 // What waits for a place is not running either.
                 case PENDING -> last.equals("PENDING") || last.equals("PROVISIONING");
-                case RUNNING, STOPPED -> last.equals(name());
+                // It counts as running in its service and cluster until it has stopped.
+                case RUNNING -> last.equals("RUNNING") || last.equals("DEPROVISIONING");
+                case STOPPED -> last.equals("STOPPED");
             };
         }
     }

@@ -52,6 +52,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,7 @@ public final class WorkerAgent implements AutoCloseable {
     private final CredentialStore credentials = new CredentialStore();
     private final AtomicReference<@Nullable WorkerLogic> logic = new AtomicReference<>();
     private final @Nullable EndpointServer endpoints;
+    private final LongAdder droppedLogEvents = new LongAdder();
     private volatile boolean usesEngine;
     private volatile @Nullable ContainerRuntime runtime;
     private @Nullable StreamService streams;
@@ -128,6 +130,7 @@ public final class WorkerAgent implements AutoCloseable {
                         () -> opened.identity().containerInstanceArn(),
                         credentials,
                         this::statistics,
+                        droppedLogEvents::sum,
                         new EcsCalls(transport, Clock.system(), config.endpoints()),
                         new KeySigner(accessKey(), config.region()),
                         Clock.system()));
@@ -159,7 +162,8 @@ public final class WorkerAgent implements AutoCloseable {
                         new LogsClient(logsTransport, config.endpoints()),
                         new LogCredentials(
                                 credentials::get, accessKey(), this::containerInstanceArn),
-                        config.dataDirectory().resolve("awslogs"));
+                        config.dataDirectory().resolve("awslogs"),
+                        droppedLogEvents::add);
         runtime = containers;
         Path fenced = config.dataDirectory().toAbsolutePath().resolve("fence");
         Guard guard = containers.guard(fenced);

@@ -30,7 +30,7 @@ public record AwsLogsOptions(
     public static final String GROUP = "awslogs-group";
     public static final String REGION = "awslogs-region";
     public static final String STREAM_PREFIX = "awslogs-stream-prefix";
-    private static final String CREATE_GROUP = "awslogs-create-group";
+    public static final String CREATE_GROUP = "awslogs-create-group";
     private static final String DATETIME_FORMAT = "awslogs-datetime-format";
     private static final String MULTILINE_PATTERN = "awslogs-multiline-pattern";
     private static final String MODE = "mode";

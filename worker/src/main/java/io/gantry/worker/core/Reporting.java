@@ -21,13 +21,16 @@ final class Reporting {
         if (task.inFlight() != null || task.settled()) {
             return task;
         }
+        if (deprovisions(task)) {
+            return send(task, TaskStatus.RUNNING);
+        }
         TaskStatus status = ranUnnoticed(task) ? TaskStatus.RUNNING : task.status();
         TaskStatus reported = task.reported() == null ? TaskStatus.PENDING : task.reported();
         if (status.compareTo(reported) > 0) {
             return send(task, status);
         }
         if (status == TaskStatus.PENDING) {
-            return imagesResolved(task) ? send(task, status) : task;
+            return provisioned(task) || imagesResolved(task) ? send(task, status) : task;
         }
         boolean changed = task.containers().stream().anyMatch(LocalContainer::unreported);
         if (status != TaskStatus.RUNNING || !changed) {
@@ -38,6 +41,23 @@ final class Reporting {
             return task.batchAt(nowMillis + settings.reportBatch().toMillis());
         }
         return nowMillis >= batchAt ? send(task, status) : task;
+    }
+
+    /** An awsvpc task is PROVISIONING until the control plane learns that its first pull began. */
+    private static boolean provisioned(LocalTask task) {
+        return usesAwsvpc(task) && task.reported() == null && task.pullStartedAtMillis() != null;
+    }
+
+    /** An awsvpc task is DEPROVISIONING between the reports of its containers' end and its own. */
+    private static boolean deprovisions(LocalTask task) {
+        return usesAwsvpc(task)
+                && task.allStopped()
+                && task.reported() == TaskStatus.RUNNING
+                && task.containers().stream().anyMatch(LocalContainer::unreported);
+    }
+
+    private static boolean usesAwsvpc(LocalTask task) {
+        return "awsvpc".equals(task.spec().networkMode());
     }
 
     /** Whoever ends as soon as it began is still told to have run. */

@@ -6,6 +6,7 @@ import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.RequestSigner;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public record EndpointParts(
         Supplier<@Nullable String> instanceArn,
         CredentialStore credentials,
         Function<ContainerKey, @Nullable String> statistics,
+        LongSupplier droppedLogEvents,
         EcsCalls calls,
         RequestSigner worker,
         Clock clock) {}

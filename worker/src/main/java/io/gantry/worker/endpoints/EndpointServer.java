@@ -67,7 +67,9 @@ public final class EndpointServer implements AutoCloseable {
                                 parts.cluster(),
                                 parts.region()),
                         identity);
-        introspection = new Introspection(tasks, parts.cluster(), parts.instanceArn());
+        introspection =
+                new Introspection(
+                        tasks, parts.cluster(), parts.instanceArn(), parts.droppedLogEvents());
         registrations =
                 new Registrations(
                         settings.directory(), identity.substring(SharedAddress.IDENTITY.length()));

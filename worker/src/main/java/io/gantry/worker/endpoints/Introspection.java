@@ -8,6 +8,7 @@ import io.gantry.worker.core.RuntimeFacts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,17 +22,24 @@ final class Introspection {
     private final LocalTasks tasks;
     private final String cluster;
     private final Supplier<@Nullable String> instanceArn;
+    private final LongSupplier droppedLogEvents;
 
-    Introspection(LocalTasks tasks, String cluster, Supplier<@Nullable String> instanceArn) {
+    Introspection(
+            LocalTasks tasks,
+            String cluster,
+            Supplier<@Nullable String> instanceArn,
+            LongSupplier droppedLogEvents) {
         this.tasks = tasks;
         this.cluster = cluster;
         this.instanceArn = instanceArn;
+        this.droppedLogEvents = droppedLogEvents;
     }
 
     Reply answer(Request request) {
         return switch (request.path()) {
             case "/v1/metadata" -> metadata();
             case "/v1/tasks" -> tasks(request);
+            case "/metrics" -> metrics();
             case "/license" -> license();
             default -> commands();
         };
@@ -41,6 +49,18 @@ final class Introspection {
         ObjectNode node = AcsJson.mapper().createObjectNode();
         node.putArray("AvailableCommands").add("/v1/metadata").add("/v1/tasks").add("/license");
         return Reply.text(200, node.toString());
+    }
+
+    /** In the text format of Prometheus. */
+    private Reply metrics() {
+        return Reply.text(
+                200,
+                """
+   # HELP gantry_worker_log_events_dropped_total Log events that the awslogs driver dropped.
+   # TYPE gantry_worker_log_events_dropped_total counter
+   gantry_worker_log_events_dropped_total %s
+   """
+                        .formatted(droppedLogEvents.getAsLong()));
     }
 
     private Reply metadata() {

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,6 +57,7 @@ public final class AwsLogsRuntime implements ContainerRuntime {
      * @param engine creates the wrapped runtime, given the receiver of its events
      * @param journaled the tasks that a previous worker process left
      * @param directory for checkpoints
+     * @param onDropped receives the number of events each time some are dropped
      */
     public AwsLogsRuntime(
             Function<Consumer<AgentEvent>, ContainerRuntime> engine,
@@ -63,11 +65,14 @@ public final class AwsLogsRuntime implements ContainerRuntime {
             Supplier<AgentState> journaled,
             LogsClient client,
             LogCredentials credentials,
-            Path directory) {
+            Path directory,
+            LongConsumer onDropped) {
         this.events = events;
         this.journaled = journaled;
         this.engine = engine.apply(this::onEvent);
-        context = new ContainerLog.Context(client, credentials, this.engine.streams(), directory);
+        context =
+                new ContainerLog.Context(
+                        client, credentials, this.engine.streams(), directory, onDropped);
     }
 
     private void onEvent(AgentEvent event) {

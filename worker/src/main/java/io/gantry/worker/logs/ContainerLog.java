@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +45,8 @@ final class ContainerLog {
             LogsClient client,
             LogCredentials credentials,
             ContainerStreams streams,
-            Path directory) {}
+            Path directory,
+            LongConsumer onDropped) {}
 
     private ContainerLog(
             AcsTask task, String containerName, Map<String, String> options, Context context) {
@@ -165,7 +167,11 @@ final class ContainerLog {
                 return;
             }
             try {
-                new LogShipper(stream(id), from -> context.streams().output(id, from), checkpoint)
+                new LogShipper(
+                                stream(id),
+                                from -> context.streams().output(id, from),
+                                checkpoint,
+                                context.onDropped())
                         .run();
             } catch (IOException | RuntimeException failure) {
                 log.atError()

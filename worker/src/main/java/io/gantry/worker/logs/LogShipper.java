@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +22,7 @@ final class LogShipper {
     private final LogStream stream;
     private final BatchReader.Source source;
     private final Path file;
+    private final LongConsumer onDropped;
     private final Deque<Checkpoint> unsent = new ArrayDeque<>();
     private long unsentBytes;
     private long nextOffset;
@@ -29,10 +31,12 @@ final class LogShipper {
     private int acknowledged;
 
     private boolean checkpointed;
-    private long dropped;
-    private long droppedReported;
 
-    LogShipper(LogStream stream, BatchReader.Source source, Path file) {
+    /** Dropped events that are not reported yet. */
+    private long dropped;
+
+    LogShipper(LogStream stream, BatchReader.Source source, Path file, LongConsumer onDropped) {
+        this.onDropped = onDropped;
         this.stream = stream;
         this.source = source;
         this.file = file;
@@ -41,10 +45,9 @@ final class LogShipper {
     /**
      * Returns once the container has exited and all its output is shipped or dropped.
      *
-     * @return the number of dropped events
      * @throws IOException if the checkpoint cannot be read
      */
-    long run() throws IOException, InterruptedException {
+    void run() throws IOException, InterruptedException {
         Checkpoint saved = Checkpoint.read(file);
         nextOffset = saved.offset();
         enqueue(saved.events(), saved.state());
@@ -68,7 +71,6 @@ final class LogShipper {
         } finally {
             reportDrops();
         }
-        return dropped;
     }
 
     private void enqueue(List<LogEvent> events, EventSplitter.State state) {
@@ -124,6 +126,7 @@ final class LogShipper {
         }
         unsentBytes -= unsent.removeFirst().size();
         acknowledged = 0;
+        reportDrops();
         checkpointed = false;
     }
 
@@ -148,13 +151,14 @@ final class LogShipper {
     }
 
     private void reportDrops() {
-        if (dropped > droppedReported) {
+        if (dropped > 0) {
             log.atWarn()
                     .addKeyValue("group", stream.options().group())
                     .addKeyValue("stream", stream.name())
-                    .addKeyValue("dropped", dropped - droppedReported)
+                    .addKeyValue("dropped", dropped)
                     .log("log events dropped");
-            droppedReported = dropped;
+            onDropped.accept(dropped);
+            dropped = 0;
         }
     }
 }

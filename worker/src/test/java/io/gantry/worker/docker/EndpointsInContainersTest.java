@@ -159,6 +159,7 @@ final class EndpointsInContainersTest {
                         () -> null,
                         known,
                         asked -> runtime().statistics(asked),
+                        () -> 0,
                         new EcsCalls(transport, Clock.system(), List.of()),
                         new KeySigner(() -> new AccessKey("A", "S", null), "eu-central-1"),
                         Clock.system()));

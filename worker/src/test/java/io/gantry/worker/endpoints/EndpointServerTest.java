@@ -69,6 +69,7 @@ class EndpointServerTest {
                         () -> INSTANCE,
                         credentials,
                         this::reading,
+                        () -> 700,
                         new EcsCalls(
                                 ecs,
                                 Clock.system(),
@@ -379,6 +380,13 @@ class EndpointServerTest {
                         .toList();
         assertThat(statuses).containsOnly(400, 429);
         assertThat(statuses).filteredOn(status -> status == 400).hasSizeGreaterThanOrEqualTo(60);
+    }
+
+    @Test
+    void droppedLogEventsAreAMetricForOperatorsOnly() {
+        assertThat(ask(introspectionPort, "GET", "/metrics", "").body())
+                .endsWith("counter\ngantry_worker_log_events_dropped_total 700\n");
+        assertThat(get("/metrics").statusCode()).isEqualTo(404);
     }
 
     @Test

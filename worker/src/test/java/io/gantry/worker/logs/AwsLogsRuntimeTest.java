@@ -57,7 +57,8 @@ public abstract class AwsLogsRuntimeTest {
                                 () -> new AccessKey("WORKER", "secret", null),
                                 () ->
                                         "arn:aws:ecs:us-east-1:123456789012:container-instance/demo/1"),
-                        directory.resolve("awslogs"));
+                        directory.resolve("awslogs"),
+                        _ -> {});
         runtime.adopt();
     }
 

@@ -9,6 +9,7 @@ import io.gantry.worker.session.AccessKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,11 +57,12 @@ final class LogShipperTest {
                         options,
                         "s");
 
-        long dropped =
-                new LogShipper(stream, _ -> new Lines(), directory.resolve("checkpoint")).run();
+        var dropped = new LongAdder();
+        new LogShipper(stream, _ -> new Lines(), directory.resolve("checkpoint"), dropped::add)
+                .run();
 
         // Each event counts 10,000 bytes.
         assertThat(server.messages("s").equals(LINES.subList(0, 300))).isTrue();
-        assertThat(dropped).isEqualTo(700);
+        assertThat(dropped.sum()).isEqualTo(700);
     }
 }

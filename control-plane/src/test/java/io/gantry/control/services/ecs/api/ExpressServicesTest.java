@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.EcsClient;
@@ -166,6 +167,45 @@ class ExpressServicesTest {
     }
 
     @Test
+    void logsGoToTheNamedGroup() {
+        String arn =
+                create(
+                                r ->
+                                        r.primaryContainer(
+                                                c ->
+                                                        c.image("shop:1")
+                                                                .awsLogsConfiguration(
+                                                                        l ->
+                                                                                l.logGroup("g")
+                                                                                        .logStreamPrefix(
+                                                                                                "p"))))
+                        .serviceArn();
+        var target =
+                ecs.updateExpressGatewayService(r -> r.serviceArn(arn).memory("1024"))
+                        .service()
+                        .targetConfiguration();
+        assertThat(target.primaryContainer().awsLogsConfiguration().logGroup()).isEqualTo("g");
+        var logs =
+                ecs.describeTaskDefinition(r -> r.taskDefinition("demo-shop:2"))
+                        .taskDefinition()
+                        .containerDefinitions()
+                        .getFirst()
+                        .logConfiguration();
+        assertThat(logs.logDriverAsString()).isEqualTo("awslogs");
+        assertThat(logs.options())
+                .isEqualTo(
+                        Map.of(
+                                "awslogs-group",
+                                "g",
+                                "awslogs-stream-prefix",
+                                "p",
+                                "awslogs-region",
+                                "us-east-1",
+                                "awslogs-create-group",
+                                "true"));
+    }
+
+    @Test
     void deletedOnesStopTheirTasks() {
         String arn = create(r -> {}).serviceArn();
         var deleted = ecs.deleteExpressGatewayService(r -> r.serviceArn(arn)).service();
@@ -178,21 +218,10 @@ class ExpressServicesTest {
     @Test
     void whatNeedsALoadBalancerOrMoreIsRefusedByName() {
         unsupported("healthCheckPath", r -> r.healthCheckPath("/ping"));
-        unsupported("networkConfiguration", r -> r.networkConfiguration(n -> n.subnets("s-1")));
         unsupported("scalingTarget.maxTaskCount", r -> r.scalingTarget(s -> s.maxTaskCount(5)));
         unsupported(
                 "scalingTarget.autoScalingTargetValue",
                 r -> r.scalingTarget(s -> s.autoScalingTargetValue(60)));
-        unsupported(
-                "primaryContainer.awsLogsConfiguration",
-                r ->
-                        r.primaryContainer(
-                                c ->
-                                        c.image("a")
-                                                .awsLogsConfiguration(
-                                                        l ->
-                                                                l.logGroup("g")
-                                                                        .logStreamPrefix("p"))));
         assertThat(ecs.listServices(r -> r.cluster("demo")).serviceArns()).isEmpty();
     }
 

@@ -1,13 +1,18 @@
 package io.gantry.control.services.ecs.api.service;
 
+import io.gantry.common.model.AwsLogsOptions;
+import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.definition.FargateRules;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Compatibility;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceRequest;
 import software.amazon.awssdk.services.ecs.model.ExpressGatewayContainer;
+import software.amazon.awssdk.services.ecs.model.LogConfiguration;
+import software.amazon.awssdk.services.ecs.model.LogDriver;
 import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import software.amazon.awssdk.services.ecs.model.PortMapping;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
@@ -28,6 +33,7 @@ record ExpressConfiguration(
         String cpu,
         String memory,
         @Nullable String architecture,
+        boolean awsvpc,
         ExpressGatewayContainer container) {
 
     /** What Amazon ECS calls the container. */
@@ -36,6 +42,7 @@ record ExpressConfiguration(
     private static final String CPU = "256";
     private static final String MEMORY = "512";
     private static final int PORT = 80;
+    private static final String DEFAULT_STREAM_PREFIX = "ecs";
 
     static ExpressConfiguration of(CreateExpressGatewayServiceRequest request) {
         return new ExpressConfiguration(
@@ -44,6 +51,7 @@ record ExpressConfiguration(
                 Objects.requireNonNullElse(request.cpu(), CPU),
                 Objects.requireNonNullElse(request.memory(), MEMORY),
                 request.cpuArchitectureAsString(),
+                !Members.isNothing(request.networkConfiguration()),
                 request.primaryContainer());
     }
 
@@ -57,6 +65,7 @@ record ExpressConfiguration(
                 request.cpuArchitecture() == null
                         ? architecture
                         : request.cpuArchitectureAsString(),
+                awsvpc || !Members.isNothing(request.networkConfiguration()),
                 Objects.requireNonNullElse(request.primaryContainer(), container));
     }
 
@@ -84,6 +93,14 @@ record ExpressConfiguration(
             container.repositoryCredentials(
                     c -> c.credentialsParameter(credentials.credentialsParameter()));
         }
+        LogConfiguration logs = main.logConfiguration();
+        if (logs != null && logs.logDriver() == LogDriver.AWSLOGS) {
+            container.awsLogsConfiguration(
+                    l ->
+                            l.logGroup(logs.options().get(AwsLogsOptions.GROUP))
+                                    .logStreamPrefix(
+                                            logs.options().get(AwsLogsOptions.STREAM_PREFIX)));
+        }
         RuntimePlatform platform = definition.runtimePlatform();
         return new ExpressConfiguration(
                 definition.executionRoleArn(),
@@ -91,6 +108,7 @@ record ExpressConfiguration(
                 Objects.requireNonNullElse(definition.cpu(), CPU),
                 Objects.requireNonNullElse(definition.memory(), MEMORY),
                 platform == null ? null : platform.cpuArchitectureAsString(),
+                definition.networkMode() == NetworkMode.AWSVPC,
                 container.build());
     }
 
@@ -111,8 +129,8 @@ record ExpressConfiguration(
                 && FargateRules.complaint(definition) == null;
     }
 
-    /** The definition that says the same. Its tasks publish the port on any free one. */
-    RegisterTaskDefinitionRequest definition(String family) {
+    /** The definition that says the same. Without awsvpc, tasks publish the port on a free one. */
+    RegisterTaskDefinitionRequest definition(String family, String region) {
         Integer port = container.containerPort();
         var main =
                 ContainerDefinition.builder()
@@ -122,6 +140,7 @@ record ExpressConfiguration(
                         .command(container.command())
                         .environment(container.environment())
                         .secrets(container.secrets())
+                        .logConfiguration(logConfiguration(region))
                         .portMappings(
                                 PortMapping.builder()
                                         .containerPort(port == null ? PORT : port)
@@ -133,7 +152,7 @@ record ExpressConfiguration(
         var request =
                 RegisterTaskDefinitionRequest.builder()
                         .family(family)
-                        .networkMode(NetworkMode.BRIDGE)
+                        .networkMode(awsvpc ? NetworkMode.AWSVPC : NetworkMode.BRIDGE)
                         .requiresCompatibilities(Compatibility.FARGATE)
                         .executionRoleArn(executionRole)
                         .taskRoleArn(taskRole)
@@ -145,5 +164,20 @@ record ExpressConfiguration(
                     p -> p.cpuArchitecture(architecture).operatingSystemFamily("LINUX"));
         }
         return request.build();
+    }
+
+    private @Nullable LogConfiguration logConfiguration(String region) {
+        var logs = container.awsLogsConfiguration();
+        if (logs == null || Members.isNothing(logs)) {
+            return null;
+        }
+        var options = new TreeMap<String, String>();
+        options.put(AwsLogsOptions.GROUP, Objects.requireNonNullElse(logs.logGroup(), ""));
+        options.put(AwsLogsOptions.REGION, region);
+        options.put(
+                AwsLogsOptions.STREAM_PREFIX,
+                Objects.requireNonNullElse(logs.logStreamPrefix(), DEFAULT_STREAM_PREFIX));
+        options.put(AwsLogsOptions.CREATE_GROUP, "true");
+        return LogConfiguration.builder().logDriver(LogDriver.AWSLOGS).options(options).build();
     }
 }

@@ -7,14 +7,13 @@ import io.gantry.control.services.ecs.api.common.Roles;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceRequest;
 import software.amazon.awssdk.services.ecs.model.EcsException;
-import software.amazon.awssdk.services.ecs.model.ExpressGatewayContainer;
 import software.amazon.awssdk.services.ecs.model.ExpressGatewayScalingTarget;
 import software.amazon.awssdk.services.ecs.model.UnsupportedFeatureException;
 import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceRequest;
 
 /**
- * What may be asked of an Express service. Whatever would need a load balancer, networks of its own
- * or a scaling that goes by load is refused by name, as long as none of that is there.
+ * What may be asked of an Express service. Whatever would need a load balancer or a scaling that
+ * goes by load is refused by name, as long as none of that is there.
  */
 final class ExpressRules {
     private static final int USUAL_TASKS = 1;
@@ -28,10 +27,7 @@ final class ExpressRules {
             throw ApiErrors.invalid(
                     "Service names can have up to 255 letters, numbers, underscores and hyphens.");
         }
-        refuse(
-                request.networkConfiguration(),
-                request.healthCheckPath(),
-                request.primaryContainer());
+        rejectHealthCheck(request.healthCheckPath());
         boolean described =
                 request.primaryContainer() != null
                         || request.executionRoleArn() != null
@@ -48,10 +44,7 @@ final class ExpressRules {
     }
 
     static void check(UpdateExpressGatewayServiceRequest request) {
-        refuse(
-                request.networkConfiguration(),
-                request.healthCheckPath(),
-                request.primaryContainer());
+        rejectHealthCheck(request.healthCheckPath());
         checkSource(request.taskDefinitionArn(), describes(request));
     }
 
@@ -72,21 +65,10 @@ final class ExpressRules {
         }
     }
 
-    private static void refuse(
-            @Nullable Object network,
-            @Nullable String healthCheckPath,
-            @Nullable ExpressGatewayContainer container) {
-        if (!Members.isNothing(network)) {
-            throw unsupported(
-                    "networkConfiguration", "tasks have no network interfaces of their own yet");
-        }
+    private static void rejectHealthCheck(@Nullable String healthCheckPath) {
         if (!Members.isNothing(healthCheckPath)) {
             throw unsupported(
                     "healthCheckPath", "there is no load balancer yet that would call it");
-        }
-        if (container != null && !Members.isNothing(container.awsLogsConfiguration())) {
-            throw unsupported(
-                    "primaryContainer.awsLogsConfiguration", "logs stay with the container");
         }
     }
 

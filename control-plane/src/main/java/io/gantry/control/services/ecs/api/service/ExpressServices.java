@@ -6,6 +6,7 @@ import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.Draft;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.EcsRequest;
+import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.common.Refs;
 import io.gantry.control.services.ecs.api.definition.TaskDefinitions;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceRequest;
 import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceResponse;
 import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
@@ -26,8 +28,9 @@ import software.amazon.awssdk.services.ecs.model.DescribeExpressGatewayServiceRe
 import software.amazon.awssdk.services.ecs.model.DescribeExpressGatewayServiceResponse;
 import software.amazon.awssdk.services.ecs.model.EcsException;
 import software.amazon.awssdk.services.ecs.model.ExpressGatewayServiceInclude;
+import software.amazon.awssdk.services.ecs.model.ExpressGatewayServiceNetworkConfiguration;
 import software.amazon.awssdk.services.ecs.model.LaunchType;
-import software.amazon.awssdk.services.ecs.model.NetworkMode;
+import software.amazon.awssdk.services.ecs.model.NetworkConfiguration;
 import software.amazon.awssdk.services.ecs.model.ResourceManagementType;
 import software.amazon.awssdk.services.ecs.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceRequest;
@@ -80,6 +83,8 @@ public final class ExpressServices {
                                 .serviceName(name)
                                 .taskDefinition(definition)
                                 .launchType(LaunchType.FARGATE)
+                                .networkConfiguration(
+                                        network(definition, null, request.networkConfiguration()))
                                 .desiredCount(Objects.requireNonNullElse(tasks, 1))
                                 .tags(request.tags())
                                 .build(),
@@ -101,13 +106,25 @@ public final class ExpressServices {
         return "express-" + id.toString().substring(0, 8);
     }
 
+    private @Nullable NetworkConfiguration network(
+            String definition,
+            @Nullable NetworkConfiguration before,
+            @Nullable ExpressGatewayServiceNetworkConfiguration given) {
+        ClusterState state = quorum.fresh();
+        TaskDefinitionRow row = new Refs(EcsArns.of(state)).activeDefinition(state, definition);
+        return ExpressNetwork.resolve(state, row.definition(), before, given);
+    }
+
+    private static String family(ServiceKey key) {
+        String family = key.cluster() + '-' + key.name();
+        return family.substring(0, Math.min(family.length(), LONGEST_NAME));
+    }
+
     /** A revision of the service's own family, in a commit of its own. */
     private String register(ServiceKey key, ExpressConfiguration configuration) {
-        String family = key.cluster() + '-' + key.name();
+        String region = EcsArns.of(quorum.state()).realm().region();
         return new TaskDefinitions(quorum.part("definition"))
-                .register(
-                        configuration.definition(
-                                family.substring(0, Math.min(family.length(), LONGEST_NAME))))
+                .register(configuration.definition(family(key), region))
                 .taskDefinition()
                 .taskDefinitionArn();
     }
@@ -115,10 +132,7 @@ public final class ExpressServices {
     private static String suitable(ClusterState state, String given) {
         EcsArns names = EcsArns.of(state);
         TaskDefinitionRow row = new Refs(names).activeDefinition(state, given);
-        if (row.definition().networkMode() == NetworkMode.AWSVPC) {
-            throw ApiErrors.invalid(
-                    "Express services do not support networkMode=awsvpc; use CreateService.");
-        }
+
         if (!ExpressConfiguration.suits(row.definition())) {
             throw ApiErrors.invalid(
                     "The task definition of an Express service needs a container '%s' with one TCP port, and what Fargate requires."
@@ -143,7 +157,7 @@ public final class ExpressServices {
 
     public UpdateExpressGatewayServiceResponse update(UpdateExpressGatewayServiceRequest request) {
         ExpressRules.check(request);
-        if (ExpressRules.describes(request)) {
+        if (ExpressRules.describes(request) || !Members.isNothing(request.networkConfiguration())) {
             draft().change(request);
         }
         return change(request);
@@ -157,20 +171,37 @@ public final class ExpressServices {
         String definition = null;
         if (request.taskDefinitionArn() != null) {
             definition = suitable(state, request.taskDefinitionArn());
-        } else if (ExpressRules.describes(request)) {
+        } else if (ExpressRules.describes(request) || movesToAwsvpc(service, request)) {
             definition = register(key, present(state, service).with(request));
         }
+        NetworkConfiguration network =
+                definition == null && Members.isNothing(request.networkConfiguration())
+                        ? null
+                        : network(
+                                Objects.requireNonNullElse(
+                                        definition, service.spec().taskDefinition()),
+                                service.spec().networkConfiguration(),
+                                request.networkConfiguration());
         new Services(context, quorum)
                 .update(
                         UpdateServiceRequest.builder()
                                 .cluster(key.cluster())
                                 .service(key.name())
                                 .taskDefinition(definition)
+                                .networkConfiguration(network)
                                 .desiredCount(tasks)
                                 .build());
         return UpdateExpressGatewayServiceResponse.builder()
                 .service(view().updated(service(key)))
                 .build();
+    }
+
+    /** Only the service's own task definition is changed, not one that the user has registered. */
+    private static boolean movesToAwsvpc(
+            Service service, UpdateExpressGatewayServiceRequest request) {
+        return !Members.isNothing(request.networkConfiguration())
+                && service.spec().networkConfiguration() == null
+                && service.primary().taskDefinition().family().equals(family(service.key()));
     }
 
     private static ExpressConfiguration present(ClusterState state, Service service) {

@@ -92,6 +92,11 @@ final class ExpressView {
                                 s ->
                                         s.minTaskCount(service.desiredCount())
                                                 .maxTaskCount(service.desiredCount()))
+                        .networkConfiguration(
+                                ExpressNetwork.describe(
+                                        new ServiceView(state)
+                                                .spec(service, deployment)
+                                                .networkConfiguration()))
                         .ingressPaths(List.of())
                         .createdAt(Views.time(deployment.createdAtMillis()));
         TaskDefinitionRow row = state.taskDefinitions().get(deployment.taskDefinition());

@@ -96,8 +96,7 @@ final class ServiceView {
     }
 
     /** What the service was configured to be when a deployment began. */
-    private software.amazon.awssdk.services.ecs.model.Service spec(
-            Service service, Deployment deployment) {
+    software.amazon.awssdk.services.ecs.model.Service spec(Service service, Deployment deployment) {
         ServiceRevision revision =
                 releases.revisions()
                         .get(new ServiceRevision.Key(service.key(), deployment.number()));

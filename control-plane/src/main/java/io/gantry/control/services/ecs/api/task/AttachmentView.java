@@ -22,7 +22,7 @@ final class AttachmentView {
                 Attachment.builder()
                         .id(id(task))
                         .type("ElasticNetworkInterface")
-                        .status(task.alive() ? "ATTACHED" : "DELETED")
+                        .status(status(task))
                         .details(
                                 detail("subnetId", attachment.subnet()),
                                 detail("networkInterfaceId", attachment.id()),
@@ -30,6 +30,15 @@ final class AttachmentView {
                                 detail("privateDnsName", attachment.privateDnsName()),
                                 detail("privateIPv4Address", attachment.privateIp()))
                         .build());
+    }
+
+    private static String status(Task task) {
+        return switch (LastStatus.of(task)) {
+            case PROVISIONING -> "PRECREATED";
+            case PENDING, RUNNING -> "ATTACHED";
+            case DEPROVISIONING -> "DETACHING";
+            case STOPPED -> "DELETED";
+        };
     }
 
     /** What each container of the task shows. */

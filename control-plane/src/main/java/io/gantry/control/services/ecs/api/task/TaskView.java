@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 /** Tasks as ECS describes them. */
 public final class TaskView {
     private static final String ZONE = "ecs.availability-zone";
-    private static final String PROVISIONING = "PROVISIONING";
+
     private static final String ARCHITECTURE = "ecs.cpu-architecture";
 
     private final ClusterState state;
@@ -53,7 +53,7 @@ public final class TaskView {
                         .availabilityZone(
                                 attachment == null ? attribute(worker, ZONE) : attachment.zone())
                         .overrides(Overrides.shown(task.overrides(), containers))
-                        .lastStatus(task.last().name())
+                        .lastStatus(LastStatus.of(task).name())
                         .desiredStatus(task.desired().name())
                         .cpu(Integer.toString(task.footprint().resources().cpuUnits()))
                         .memory(Integer.toString(task.footprint().resources().memoryMib()))
@@ -80,16 +80,15 @@ public final class TaskView {
                         .tags(tagged ? task.tags() : List.of());
         times(builder, task.times());
         builder.connectivityAt(Views.time(connectedAt(task, worker)));
-        return task.worker().equals(Job.NOWHERE) ? unplaced(builder, task) : builder.build();
+        return task.worker().equals(Job.NOWHERE) ? unplaced(builder) : builder.build();
     }
 
     /** A task on no machine: it waits for one, or has stopped without any. */
     private static software.amazon.awssdk.services.ecs.model.Task unplaced(
-            software.amazon.awssdk.services.ecs.model.Task.Builder builder, Task task) {
+            software.amazon.awssdk.services.ecs.model.Task.Builder builder) {
         return builder.containerInstanceArn(null)
                 .connectivity((String) null)
                 .connectivityAt(null)
-                .lastStatus(task.alive() ? PROVISIONING : task.last().name())
                 .build();
     }
 

@@ -1,0 +1,26 @@
+package io.gantry.worker.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.acs.AcsTask;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class AwsvpcReportsTest {
+    private final Scenario scenario = new Scenario();
+
+    @Test
+    void theFirstPullAndTheEndOfTheContainersAreReportedSeparately() {
+        scenario.assign(AcsTask.run(Scenario.arn("t"), "web", "1").networkMode("awsvpc")
+                .containers(List.of(Scenario.container("web").build())).build());
+        assertThat(scenario.onlyReport().pullStartedAtMillis()).isNotNull();
+
+        scenario.acknowledge("t").pulled("t", "web").created("t", "web").started("t", "web");
+        scenario.acknowledge("t").exited("t", "web", 3);
+        assertThat(scenario.lastReport().containers()).extracting(TaskReport.ContainerReport::exitCode).containsExactly(3);
+
+        scenario.acknowledge("t").acknowledge("t");
+        assertThat(scenario.reports()).extracting(report -> report.status().name())
+                .containsExactly("PENDING", "RUNNING", "RUNNING", "STOPPED");
+    }
+}
