@@ -11,16 +11,22 @@ final class AwsvpcReportsTest {
 
     @Test
     void theFirstPullAndTheEndOfTheContainersAreReportedSeparately() {
-        scenario.assign(AcsTask.run(Scenario.arn("t"), "web", "1").networkMode("awsvpc")
-                .containers(List.of(Scenario.container("web").build())).build());
+        scenario.assign(
+                AcsTask.run(Scenario.arn("t"), "web", "1")
+                        .networkMode("awsvpc")
+                        .containers(List.of(Scenario.container("web").build()))
+                        .build());
         assertThat(scenario.onlyReport().pullStartedAtMillis()).isNotNull();
 
         scenario.acknowledge("t").pulled("t", "web").created("t", "web").started("t", "web");
         scenario.acknowledge("t").exited("t", "web", 3);
-        assertThat(scenario.lastReport().containers()).extracting(TaskReport.ContainerReport::exitCode).containsExactly(3);
+        assertThat(scenario.lastReport().containers())
+                .extracting(TaskReport.ContainerReport::exitCode)
+                .containsExactly(3);
 
         scenario.acknowledge("t").acknowledge("t");
-        assertThat(scenario.reports()).extracting(report -> report.status().name())
+        assertThat(scenario.reports())
+                .extracting(report -> report.status().name())
                 .containsExactly("PENDING", "RUNNING", "RUNNING", "STOPPED");
     }
 }
