@@ -27,7 +27,7 @@ record AwsClient(Api api) {
                         "application/x-amz-json-1.1",
                         "X-Amz-Target",
                         "Logs_20140328." + operation);
-        return new JsonObject(post("logs", headers, input.encode()));
+        return new JsonObject(post("logs", headers, input.toBuffer().getBytes()));
     }
 
     /**
@@ -36,7 +36,11 @@ record AwsClient(Api api) {
      */
     List<String> ec2(String query, String element) throws IOException, InterruptedException {
         var headers = Map.of("Content-Type", "application/x-www-form-urlencoded");
-        String response = post("ec2", headers, "Version=2016-11-15&Action=" + query);
+        String response =
+                post(
+                        "ec2",
+                        headers,
+                        ("Version=2016-11-15&Action=" + query).getBytes(StandardCharsets.UTF_8));
         List<String> values =
                 Pattern.compile("<" + element + ">([^<]*)<")
                         .matcher(response)
@@ -49,10 +53,9 @@ record AwsClient(Api api) {
         return values;
     }
 
-    private String post(String service, Map<String, String> headers, String text)
+    private String post(String service, Map<String, String> headers, byte[] body)
             throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + api.port());
-        byte[] body = text.getBytes(StandardCharsets.UTF_8);
         var signed = new HashMap<>(headers);
         signed.putAll(
                 SigV4Signer.sign(

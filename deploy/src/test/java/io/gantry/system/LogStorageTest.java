@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.wire.SigV4Signer;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.aws.blob.S3BlobStore;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -129,6 +134,39 @@ class LogStorageTest {
             }
         }
         return names;
+    }
+
+    @Test
+    void callsBetweenNodesAcceptOnlyTheRootKey() throws Exception {
+        start(0, 1, Map.of("GANTRY_AUTH", "none"));
+        createGroup();
+        for (String call :
+                List.of("blob", "blob-copy", "event-copies", "exchange-encryption-keys")) {
+            assertThat(post(call, "AKIDOTHER")).as(call).contains("Only the root key");
+            assertThat(post(call, KEY)).as(call).doesNotContain("Only the root key");
+        }
+    }
+
+    private String post(String call, String key) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + port(0) + "/gantry/" + call);
+        byte[] body = {'{', '}'};
+        var request =
+                HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        SigV4Signer.sign(
+                        "POST",
+                        uri,
+                        Map.of(),
+                        body,
+                        key,
+                        SECRET,
+                        null,
+                        "us-east-1",
+                        "ecs",
+                        Instant.now())
+                .forEach(request::header);
+        try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+        }
     }
 
     private void createGroup() throws Exception {

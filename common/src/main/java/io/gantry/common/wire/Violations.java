@@ -39,16 +39,15 @@ public final class Violations {
     }
 
     /** Where a value is; spelt out only for complaints. */
-    private record Path(@Nullable Path parent, String step) {
+    private record Path(@Nullable Path parent, Object step) {
         @Override
         public String toString() {
-            return parent == null ? step : parent + "." + step;
-        }
-
-        static Path to(@Nullable Path parent, Member member) {
-            String name = member.name();
-            String step = Character.toLowerCase(name.charAt(0)) + name.substring(1);
-            return new Path(parent, step);
+            String text =
+                    step instanceof Member member
+                            ? Character.toLowerCase(member.name().charAt(0))
+                                    + member.name().substring(1)
+                            : step + ".member";
+            return parent == null ? text : parent + "." + text;
         }
     }
 
@@ -63,7 +62,7 @@ public final class Violations {
                 int index = 0;
                 for (Object element : (List<?>) value) {
                     index++;
-                    check(list.element(), element, new Path(path, index + ".member"));
+                    check(list.element(), element, new Path(path, index));
                 }
             }
             case MapOf map when map.value() instanceof Scalar -> {}
@@ -71,10 +70,7 @@ public final class Violations {
                     ((Map<?, ?>) value)
                             .forEach(
                                     (key, element) ->
-                                            check(
-                                                    map.value(),
-                                                    element,
-                                                    new Path(path, key + ".member")));
+                                            check(map.value(), element, new Path(path, key)));
             case Structure structure -> members(structure, value, path);
         }
     }
@@ -84,14 +80,14 @@ public final class Violations {
             Object value = member.value(owner);
             Constraint constraint = member.constraint();
             if (value != null) {
-                Path at = Path.to(path, member);
+                Path at = new Path(path, member);
                 if (constraint != null) {
                     limits(constraint, value, at);
                 }
                 enums(member, value, at);
                 check(member.shape(), value, at);
             } else if (constraint != null && constraint.required()) {
-                add(Rule.REQUIRED, null, Path.to(path, member), "Member must not be null");
+                add(Rule.REQUIRED, null, new Path(path, member), "Member must not be null");
             }
         }
     }

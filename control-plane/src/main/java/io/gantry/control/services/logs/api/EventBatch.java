@@ -6,6 +6,7 @@ import io.gantry.control.services.logs.core.Retention;
 import io.gantry.control.services.logs.store.LogEvent;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent;
@@ -24,16 +25,17 @@ record EventBatch(List<LogEvent> accepted, int skipped, @Nullable RejectedLogEve
     private static final long MAX_SPAN_MILLIS = Duration.ofHours(24).toMillis();
 
     static EventBatch of(List<InputLogEvent> input, Retention retention, long nowMillis) {
-        List<LogEvent> events =
-                input.stream()
-                        .map(
-                                event ->
-                                        new LogEvent(
-                                                event.timestamp(),
-                                                nowMillis,
-                                                event.message().getBytes(StandardCharsets.UTF_8)))
-                        .toList();
-        int bytes = events.stream().mapToInt(LogEvent::size).sum();
+        List<LogEvent> events = new ArrayList<>(input.size());
+        int bytes = 0;
+        for (InputLogEvent each : input) {
+            var event =
+                    new LogEvent(
+                            each.timestamp(),
+                            nowMillis,
+                            each.message().getBytes(StandardCharsets.UTF_8));
+            events.add(event);
+            bytes += event.size();
+        }
         if (bytes > MAX_BYTES) {
             throw invalid("Upload too large: " + bytes + " bytes exceeds limit of " + MAX_BYTES);
         }
@@ -64,6 +66,10 @@ record EventBatch(List<LogEvent> accepted, int skipped, @Nullable RejectedLogEve
     }
 
     private static int countBefore(List<LogEvent> events, long millis) {
-        return (int) events.stream().takeWhile(event -> event.timestampMillis() < millis).count();
+        int count = 0;
+        while (count < events.size() && events.get(count).timestampMillis() < millis) {
+            count++;
+        }
+        return count;
     }
 }

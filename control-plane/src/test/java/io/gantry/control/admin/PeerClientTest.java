@@ -1,0 +1,60 @@
+package io.gantry.control.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class PeerClientTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final PeerClient client = new PeerClient();
+    private final ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
+    private final CompletableFuture<InputStream> response =
+            client.send(
+                    HttpRequest.newBuilder(client.uri("127.0.0.1:" + server.getLocalPort(), "/"))
+                            .build(),
+                    BodyHandlers.ofInputStream());
+    private final Socket peer = server.accept();
+
+    PeerClientTest() throws IOException {}
+
+    @AfterEach
+    void close() throws IOException {
+        client.close();
+        peer.close();
+        server.close();
+    }
+
+    private void write(String text) throws IOException {
+        peer.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aBodyKeepsStreamingAfterTheWaitHasEnded() throws IOException {
+        write("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\n");
+        try (InputStream body = PeerClient.await(response, TIMEOUT)) {
+            write("late");
+            assertThat(body).hasContent("late");
+        }
+    }
+
+    @Test
+    void anErrorStatusFailsTheCall() throws IOException {
+        write("HTTP/1.1 403 Forbidden\r\nContent-Length: 2\r\n\r\n{}");
+        assertThatThrownBy(() -> PeerClient.await(response, TIMEOUT))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("answered 403");
+    }
+}
