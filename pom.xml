@@ -63,6 +63,8 @@
         <nullaway.version>0.14.3</nullaway.version>
         <google-java-format.version>1.35.0</google-java-format.version>
         <spotless.version>3.11.0</spotless.version>
+        <!-- Short tests end before the optimizing compiler pays for the core that it takes. -->
+        <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     </properties>
 
     <dependencyManagement>
@@ -562,7 +564,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <version>3.5.6</version>
                 <configuration>
-                    <argLine>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+                    <argLine>${test.jit} -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
                     <trimStackTrace>false</trimStackTrace>
                 </configuration>
             </plugin>

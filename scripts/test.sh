@@ -37,14 +37,14 @@ if [ "${1:-}" = --full ]; then
     install_full_tools
     seed=$(date +%s)
     printf 'Fresh seeds start at %d; -Dgantry.seed=%d repeats them.\n' "$seed" "$seed"
-    options=(-DexcludedGroups=none -Dgantry.system=full '-Dgantry.mutants=.*' -Dgantry.fuzz=200000 "-Dgantry.seed=$seed")
+    options=(-Dtest.jit=-XX:+TieredCompilation -DexcludedGroups=none -Dgantry.system=full '-Dgantry.mutants=.*' -Dgantry.fuzz=200000 "-Dgantry.seed=$seed")
 fi
 lint_scripts
 start_dockerd
 
 status=0
 rm -rf -- ./*/target/surefire-reports ./*/target/failsafe-reports
-env -u GANTRY_HOME AWS_EC2_METADATA_DISABLED=true mvn -B verify "${options[@]}" "$@" || status=$?
+env -u GANTRY_HOME AWS_EC2_METADATA_DISABLED=true mvn -B -T2 verify "${options[@]}" "$@" || status=$?
 check_skips || status=1
 printf 'Tests ended with %d after %d s\n' "$status" "$SECONDS"
 exit "$status"

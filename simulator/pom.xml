@@ -12,6 +12,10 @@
     <artifactId>simulator</artifactId>
     <name>Gantry simulator</name>
 
+    <properties>
+        <test.jit>-XX:+TieredCompilation</test.jit>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.gantry</groupId>
