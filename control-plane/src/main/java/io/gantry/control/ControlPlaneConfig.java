@@ -1,5 +1,6 @@
 package io.gantry.control;
 
+import io.gantry.common.config.Amount;
 import io.gantry.common.config.Settings;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.state.Policy;
@@ -9,8 +10,10 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that can be set on a control-plane node.
@@ -81,13 +84,19 @@ public record ControlPlaneConfig(
         private static final Duration SHORTEST = Duration.ofSeconds(5);
         private static final Duration LONGEST = Duration.ofMinutes(10);
 
+        private static @Nullable Long lostAfterMillis(String text) {
+            Duration after = Amount.duration(text);
+            return DisconnectPolicy.parse(
+                    after == null ? text.toLowerCase(Locale.ROOT) : after.toSeconds() + "s");
+        }
+
         private static Losses from(Settings settings) {
             Duration disconnected =
                     settings.duration("WORKER_DISCONNECTED_AFTER", USUAL.disconnectedAfter);
             if (disconnected.compareTo(SHORTEST) < 0 || disconnected.compareTo(LONGEST) > 0) {
                 settings.refuse("WORKER_DISCONNECTED_AFTER", "must be from 5s to 10m");
             }
-            Long lost = DisconnectPolicy.parse(settings.text("WORKER_LOST_AFTER", "60s"));
+            Long lost = lostAfterMillis(settings.text("WORKER_LOST_AFTER", "60s"));
             if (lost == null) {
                 settings.refuse("WORKER_LOST_AFTER", "must be never, or from 10s to 24h");
             }
@@ -158,10 +167,14 @@ public record ControlPlaneConfig(
                 throw new IllegalArgumentException(
                         "expected id=host or id=host:port, not '" + text + "'");
             }
-            String address = text.substring(equals + 1);
+            String address = text.substring(equals + 1).strip();
+            if (!address.matches("[^\\s=;/]+")) {
+                throw new IllegalArgumentException(
+                        "expected host or host:port without http://, and commas between nodes");
+            }
             int colon = address.lastIndexOf(':');
             return new Peer(
-                    text.substring(0, equals),
+                    text.substring(0, equals).strip(),
                     colon < 0 ? address : address.substring(0, colon),
                     colon < 0 ? DEFAULT_BASE_PORT : port(address.substring(colon + 1)));
         }
@@ -206,6 +219,9 @@ public record ControlPlaneConfig(
         List<Peer> peers = settings.list("PEERS", Peer::parse);
         List<String> join = settings.list("JOIN", ControlPlaneConfig::member);
         List<Peer> address = settings.list("ADDRESS", text -> Peer.parse(node + '=' + text));
+        if (peers.stream().map(Peer::id).distinct().count() < peers.size()) {
+            settings.refuse("PEERS", "has the same id twice");
+        }
         if (address.size() > 1) {
             settings.refuse("ADDRESS", "must be one");
         }
@@ -231,19 +247,22 @@ public record ControlPlaneConfig(
                 node,
                 peers,
                 settings.text("LISTEN", self.host()),
-                settings.text("PUBLIC_URL", self.url()),
+                settings.url("PUBLIC_URL", self.url()),
                 data,
-                settings.text("REGION", "us-east-1"),
+                settings.region("REGION", "us-east-1"),
                 account,
                 settings.choice("AUTH", Auth.class, Auth.SIGV4),
                 settings.path("ROOT_CREDENTIALS", data.resolve("root-credentials")),
                 retention(settings),
-                settings.text("NODE_URL", self.url()),
+                settings.url("NODE_URL", self.url()),
                 Losses.from(settings),
                 join,
                 settings.size("MIN_FREE_SPACE", RaftConfig.Limits.USUAL_FREE_BYTES),
                 functions(settings),
-                Throttling.of(settings.list("THROTTLING", Throttling::parse)),
+                Throttling.of(
+                        settings.list(
+                                "THROTTLING",
+                                text -> Throttling.parse(text.toLowerCase(Locale.ROOT)))),
                 Records.from(settings),
                 StorageConfig.from(settings));
     }
@@ -260,11 +279,11 @@ public record ControlPlaneConfig(
 
     private static Map.Entry<String, URI> function(String text) {
         int equals = text.indexOf('=');
-        String address = text.substring(equals + 1);
+        String address = Settings.lowerCaseScheme(text.substring(equals + 1).strip());
         if (equals <= 0 || !address.matches("https?://.+")) {
             throw new IllegalArgumentException("expected name=http://address");
         }
-        return Map.entry(text.substring(0, equals), URI.create(address));
+        return Map.entry(text.substring(0, equals).strip(), URI.create(address));
     }
 
     /** Where a member's API is. */

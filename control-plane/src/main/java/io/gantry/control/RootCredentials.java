@@ -1,5 +1,7 @@
 package io.gantry.control;
 
+import io.gantry.common.config.CredentialsProfile;
+import io.gantry.common.config.MalformedTextException;
 import io.gantry.control.admin.AccessKeys;
 import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
 import java.io.IOException;
@@ -10,12 +12,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The root key pair as a file in the format of the AWS tools, readable by its owner only. */
 final class RootCredentials {
+    private static final Logger log = LoggerFactory.getLogger(RootCredentials.class);
     private static final String ID = "aws_access_key_id";
     private static final String SECRET = "aws_secret_access_key";
 
@@ -27,31 +30,20 @@ final class RootCredentials {
 
     /** The key pair in the file, or a new one if there is no file. */
     AccessKey readOrGenerate() {
-        AccessKey known = read();
-        return known != null ? known : AccessKeys.generate(new SecureRandom());
+        CredentialsProfile known = read();
+        return known != null ? key(known) : AccessKeys.generate(new SecureRandom());
     }
 
-    private @Nullable AccessKey read() {
+    private static AccessKey key(CredentialsProfile profile) {
+        return new AccessKey(profile.accessKeyId(), profile.secretAccessKey());
+    }
+
+    private @Nullable CredentialsProfile read() {
         try {
-            Map<String, String> values = new HashMap<>();
-            for (String line : Files.readAllLines(file)) {
-                String[] pair = line.split("=", 2);
-                if (pair.length == 2) {
-                    values.put(pair[0].strip(), pair[1].strip());
-                }
-            }
-            String id = values.get(ID);
-            String secret = values.get(SECRET);
-            if (id == null || secret == null) {
-                throw new IllegalStateException(
-                        file
-                                + " holds no "
-                                + ID
-                                + " or no "
-                                + SECRET
-                                + "; remove it or complete it");
-            }
-            return new AccessKey(id, secret);
+            return CredentialsProfile.read(file);
+        } catch (MalformedTextException malformed) {
+            throw new IllegalStateException(
+                    malformed.getMessage() + "; correct or remove the file", malformed);
         } catch (NoSuchFileException absent) {
             return null;
         } catch (IOException unreadable) {
@@ -59,9 +51,18 @@ final class RootCredentials {
         }
     }
 
-    /** Makes the file hold {@code key}; nothing happens if it does. */
+    /** Makes the file hold {@code key}, unless it does, or holds several profiles. */
     void write(AccessKey key) {
-        if (Files.exists(file) && key.equals(read())) {
+        CredentialsProfile known = read();
+        if (known != null && key.equals(key(known))) {
+            return;
+        }
+        if (known != null && !known.onlyProfile()) {
+            log.warn(
+                    "{} has several profiles and is left as it is; the root key is {}, not {}",
+                    file,
+                    key.id(),
+                    known.accessKeyId());
             return;
         }
         String text =

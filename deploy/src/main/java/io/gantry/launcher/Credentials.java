@@ -1,10 +1,10 @@
 package io.gantry.launcher;
 
+import io.gantry.common.config.CredentialsProfile;
+import io.gantry.common.config.MalformedTextException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A key pair of an installation. */
@@ -15,20 +15,14 @@ record Credentials(String accessKey, String secret) {
         if (!Files.exists(file)) {
             return null;
         }
-        Map<String, String> values = new HashMap<>();
         try {
-            for (String line : Files.readAllLines(file)) {
-                String[] pair = line.split("=", 2);
-                if (pair.length == 2) {
-                    values.put(pair[0].strip(), pair[1].strip());
-                }
-            }
+            var profile = CredentialsProfile.read(file);
+            return new Credentials(profile.accessKeyId(), profile.secretAccessKey());
+        } catch (MalformedTextException malformed) {
+            throw new Failure(malformed.getMessage() + ".", malformed);
         } catch (IOException unreadable) {
             throw new Failure("Cannot read %s: %s".formatted(file, unreadable), unreadable);
         }
-        String accessKey = values.get("aws_access_key_id");
-        String secret = values.get("aws_secret_access_key");
-        return accessKey == null || secret == null ? null : new Credentials(accessKey, secret);
     }
 
     /** Secrets do not belong into logs. */

@@ -3,14 +3,11 @@ package io.gantry.launcher;
 import com.sun.management.OperatingSystemMXBean;
 import io.gantry.common.config.Settings;
 import io.gantry.launcher.Member.Kind;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,8 +51,8 @@ record Installation(
     }
 
     private static String chosenRegion() {
-        String chosen = System.getenv("GANTRY_REGION");
-        return chosen == null || chosen.isBlank() ? "us-east-1" : chosen;
+        Settings environment = Settings.of(null, System.getenv());
+        return environment.build(() -> environment.region("REGION", "us-east-1"));
     }
 
     private static List<String> founders(int nodes) {
@@ -88,7 +85,7 @@ record Installation(
                                 written.integer("WORKERS", 2, 0, 50),
                                 written.choice("ENGINE", EngineKind.class, EngineKind.DOCKER),
                                 names(written),
-                                written.text("REGION", chosenRegion())));
+                                written.region("REGION", chosenRegion())));
     }
 
     private static List<String> names(Settings written) {
@@ -152,7 +149,12 @@ record Installation(
                                 engineName(),
                                 String.join(",", names),
                                 region));
-        members().forEach(member -> Layout.write(layout.config(member), config(member)));
+        members().forEach(this::saveConfig);
+    }
+
+    /** Brings a member's settings up to date, and keeps what users have edited. */
+    void saveConfig(Member member) {
+        MemberConfigFile.update(layout.config(member), config(member));
     }
 
     String engineName() {
@@ -242,7 +244,7 @@ record Installation(
 
     /** Writes the settings of a node that is to be added to the others. */
     void saveJoiner(Member node) {
-        Layout.write(layout.config(node), joinerConfig(node));
+        MemberConfigFile.update(layout.config(node), joinerConfig(node));
     }
 
     private String workerConfig(Member worker) {
@@ -293,31 +295,6 @@ record Installation(
   public-range: %s
   """
                 .formatted(Member.HOST, tunnelPort(worker), publicRange(worker));
-    }
-
-    /** Adds the network settings that a worker's file lacks, and keeps all that it has. */
-    void addMissingSettings(Member worker) {
-        Path file = layout.config(worker);
-        String present;
-        try {
-            present = Files.readString(file);
-        } catch (IOException unreadable) {
-            throw new Failure("Cannot read %s: %s".formatted(file, unreadable), unreadable);
-        }
-        Settings settings = Settings.of(file, Map.of());
-        String missing =
-                networkSettings(worker)
-                        .lines()
-                        .filter(line -> settings.text(settingName(line), "").isEmpty())
-                        .map(line -> line + '\n')
-                        .collect(Collectors.joining());
-        if (!missing.isEmpty()) {
-            Layout.write(file, present.stripTrailing() + '\n' + missing);
-        }
-    }
-
-    private static String settingName(String line) {
-        return line.substring(0, line.indexOf(':')).replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     static int tunnelPort(Member worker) {

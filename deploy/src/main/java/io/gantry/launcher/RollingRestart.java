@@ -75,7 +75,7 @@ final class RollingRestart {
 
     private void restartWorker(Member worker) {
         long began = System.nanoTime();
-        installation.addMissingSettings(worker);
+        installation.saveConfig(worker);
         stop(worker);
         // A node may take a moment to notice; whoever looks too early sees the old connection.
         Patience.await(NOTICING, () -> isConnected(worker) ? null : "gone");

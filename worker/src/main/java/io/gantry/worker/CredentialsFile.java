@@ -1,12 +1,11 @@
 package io.gantry.worker;
 
+import io.gantry.common.config.CredentialsProfile;
 import io.gantry.worker.session.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,24 +38,14 @@ final class CredentialsFile implements Supplier<AccessKey> {
             if (known != null) {
                 return known;
             }
-            throw new UncheckedIOException("cannot read credentials from " + file, failure);
+            throw new UncheckedIOException(
+                    "cannot read credentials from " + file + ": " + failure.getMessage(), failure);
         }
     }
 
     private AccessKey read() throws IOException {
-        Map<String, String> values = new HashMap<>();
-        for (String line : Files.readAllLines(file)) {
-            int equals = line.indexOf('=');
-            if (equals > 0) {
-                values.putIfAbsent(
-                        line.substring(0, equals).strip(), line.substring(equals + 1).strip());
-            }
-        }
-        String id = values.get("aws_access_key_id");
-        String secret = values.get("aws_secret_access_key");
-        if (id == null || secret == null) {
-            throw new IOException("no aws_access_key_id and aws_secret_access_key in " + file);
-        }
-        return new AccessKey(id, secret, values.get("aws_session_token"));
+        var profile = CredentialsProfile.read(file);
+        return new AccessKey(
+                profile.accessKeyId(), profile.secretAccessKey(), profile.sessionToken());
     }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -150,7 +151,7 @@ public record WorkerConfig(
     }
 
     private static WorkerConfig read(Settings settings) {
-        String region = settings.text("REGION", "us-east-1");
+        String region = settings.region("REGION", "us-east-1");
         List<URI> endpoints = settings.list("ENDPOINTS", WorkerConfig::endpoint);
         Path data = settings.path("DATA_DIR");
         return new WorkerConfig(
@@ -178,10 +179,9 @@ public record WorkerConfig(
                         service(settings, "SECRETS_MANAGER_ENDPOINT"),
                         service(settings, "S3_ENDPOINT"),
                         service(settings, "ECR_ENDPOINT"),
-                        settings.list("ENVIRONMENT_FILES_DIR", WorkerConfig::directory)),
-                settings.raw("GPUS") == null
-                        ? Machine.gpus()
-                        : settings.list("GPUS", WorkerConfig::gpu),
+                        settings.list(
+                                "ENVIRONMENT_FILES_DIR", text -> directory(settings.expand(text)))),
+                !settings.isSet("GPUS") ? Machine.gpus() : settings.list("GPUS", WorkerConfig::gpu),
                 NetworkSettings.from(settings));
     }
 
@@ -232,8 +232,7 @@ public record WorkerConfig(
         }
     }
 
-    private static Path directory(String text) {
-        Path path = Path.of(text);
+    private static Path directory(Path path) {
         if (!path.isAbsolute()) {
             throw new IllegalArgumentException("expected the full path of a directory");
         }
@@ -242,7 +241,7 @@ public record WorkerConfig(
 
     private static URI endpoint(String text) {
         try {
-            URI uri = new URI(text);
+            URI uri = new URI(Settings.lowerCaseScheme(text));
             String scheme = uri.getScheme();
             if (uri.getHost() != null && ("http".equals(scheme) || "https".equals(scheme))) {
                 return uri;
@@ -291,6 +290,7 @@ public record WorkerConfig(
             attributes.put("gantry.capacity-provider", provider);
         }
         String type = settings.raw("CAPACITY_TYPE");
+        type = type == null ? null : type.toLowerCase(Locale.ROOT).replace('_', '-');
         if (type != null && !type.equals("on-demand") && !type.equals("spot")) {
             settings.refuse("CAPACITY_TYPE", "expected on-demand or spot, not '" + type + "'");
         } else if (type != null) {
@@ -303,7 +303,7 @@ public record WorkerConfig(
         if (equals <= 0) {
             throw new IllegalArgumentException("expected name=value, not '" + text + "'");
         }
-        return List.of(text.substring(0, equals), text.substring(equals + 1));
+        return List.of(text.substring(0, equals).strip(), text.substring(equals + 1).strip());
     }
 
     private static String gpu(String text) {
@@ -313,7 +313,8 @@ public record WorkerConfig(
         return text;
     }
 
-    private static HostPort port(String text) {
+    private static HostPort port(String typed) {
+        String text = typed.toLowerCase(Locale.ROOT);
         if (!text.matches("\\d{1,5}(/(tcp|udp))?")) {
             throw new IllegalArgumentException("expected 8080 or 53/udp, not '" + text + "'");
         }
@@ -326,10 +327,10 @@ public record WorkerConfig(
 
     private static Resources resources(Settings settings) {
         Resources machine = Machine.total();
-        int reservedMib = settings.integer("RESERVED_MEMORY", 0, 0, machine.memoryMib());
+        int reservedMib = settings.mebibytes("RESERVED_MEMORY", 0, 0, machine.memoryMib());
         return new Resources(
                 settings.integer("CPU", machine.cpuUnits(), 1, Integer.MAX_VALUE),
-                settings.integer(
+                settings.mebibytes(
                         "MEMORY", machine.memoryMib() - reservedMib, 1, Integer.MAX_VALUE));
     }
 }

@@ -1,6 +1,6 @@
 package io.gantry.common.config;
 
-import java.nio.file.InvalidPathException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Settings {
     private static final String PREFIX = "GANTRY_";
+    private static final Pattern SHELL_SYNTAX = Pattern.compile("^~|(^|/)\\$|\\$\\{");
 
     private final @Nullable YamlFile file;
     private final Map<String, String> environment;
@@ -34,7 +36,7 @@ public final class Settings {
 
     private Settings(@Nullable Path yaml, Map<String, String> environment) {
         this.environment = environment;
-        this.file = yaml == null ? null : YamlFile.read(yaml, problems);
+        this.file = yaml == null ? null : YamlFile.read(yaml);
     }
 
     public static Settings of(@Nullable Path yaml, Map<String, String> environment) {
@@ -47,6 +49,10 @@ public final class Settings {
      * @throws SettingsException names everything that is
      */
     public <T> T build(Supplier<T> maker) {
+        if (file != null && !file.problems().isEmpty()) {
+            // Without the file's values, any other problem may be a false one.
+            throw new SettingsException(file.problems());
+        }
         T made = null;
         try {
             made = maker.get();
@@ -82,8 +88,21 @@ public final class Settings {
         return file == null ? null : file.value(name);
     }
 
+    /** Whether it has a value, which may be the empty list {@code []}. */
+    public boolean isSet(String name) {
+        return raw(name) != null || (file != null && file.items(name) != null);
+    }
+
+    private @Nullable String single(String name) {
+        List<String> items = file == null || isVariable(name) ? null : file.items(name);
+        if (items != null && items.size() > 1) {
+            refuse(name, "must be one value, not a list");
+        }
+        return raw(name);
+    }
+
     public String text(String name) {
-        String value = raw(name);
+        String value = single(name);
         if (value == null) {
             missing(name);
             return "";
@@ -92,8 +111,38 @@ public final class Settings {
     }
 
     public String text(String name, String fallback) {
-        String value = raw(name);
+        String value = single(name);
         return value == null ? fallback : value;
+    }
+
+    /** The name of a region, in lower case. */
+    public String region(String name, String fallback) {
+        String value = text(name, fallback);
+        String region = value.toLowerCase(Locale.ROOT);
+        if (!region.matches("[a-z][a-z0-9-]{0,31}")) {
+            wrong(name, value, "a region like us-east-1");
+            return fallback;
+        }
+        return region;
+    }
+
+    /** An HTTP or HTTPS URL, without a slash at its end. */
+    public String url(String name, String fallback) {
+        String value = single(name);
+        if (value == null) {
+            return fallback;
+        }
+        if (!value.matches("(?i)https?://[^\\s/]\\S*")) {
+            wrong(name, value, "a URL like http://host:8700");
+            return fallback;
+        }
+        return lowerCaseScheme(value).replaceFirst("(?<!/)/+$", "");
+    }
+
+    /** The URL with its scheme, if it has one, in lower case. */
+    public static String lowerCaseScheme(String url) {
+        int end = Math.max(0, url.indexOf("://"));
+        return url.substring(0, end).toLowerCase(Locale.ROOT) + url.substring(end);
     }
 
     /**
@@ -119,7 +168,7 @@ public final class Settings {
         return fallback;
     }
 
-    /** Written like 500ms, 10s, 5m, 2h, 1d or as ISO 8601 has it. */
+    /** Written like 500ms, 10s, 1h30m, 1d or as ISO 8601 has it. */
     public Duration duration(String name, Duration fallback) {
         String value = raw(name);
         if (value == null) {
@@ -147,6 +196,24 @@ public final class Settings {
         return bytes;
     }
 
+    /** MiB, written as a plain number or as a size like 512Mi or 2g. */
+    public int mebibytes(String name, int fallback, int min, int max) {
+        String value = raw(name);
+        if (value == null) {
+            return fallback;
+        }
+        Long bytes =
+                Amount.bytes(value.matches("\\+?[0-9]+") ? value.replace("+", "") + 'm' : value);
+        if (bytes == null || bytes < (long) min << 20 || bytes > (long) max << 20) {
+            wrong(
+                    name,
+                    value,
+                    "a number from %d to %d, in MiB, or a size like 2g".formatted(min, max));
+            return fallback;
+        }
+        return (int) (bytes >> 20);
+    }
+
     public boolean flag(String name, boolean fallback) {
         String value = raw(name);
         if (value == null) {
@@ -163,7 +230,7 @@ public final class Settings {
     }
 
     public Path path(String name) {
-        String value = raw(name);
+        String value = single(name);
         if (value == null) {
             missing(name);
             return Path.of("");
@@ -172,17 +239,35 @@ public final class Settings {
     }
 
     public Path path(String name, Path fallback) {
-        String value = raw(name);
+        String value = single(name);
         return value == null ? fallback : asPath(name, value, fallback);
     }
 
     private Path asPath(String name, String value, Path standIn) {
         try {
-            return Path.of(value);
-        } catch (InvalidPathException malformed) {
-            wrong(name, value, "a path");
+            return expand(value);
+        } catch (IllegalArgumentException malformed) {
+            wrong(name, value, "a full path, a relative one or one that begins with ~/");
             return standIn;
         }
+    }
+
+    /**
+     * The path with the home directory for a leading {@code ~/}. A path that exists as it is
+     * written is not expanded, as it may hold data.
+     *
+     * @throws IllegalArgumentException for what else only a shell would expand
+     */
+    public Path expand(String text) {
+        Path path = Path.of(text);
+        if (!SHELL_SYNTAX.matcher(text).find() || Files.exists(path)) {
+            return path;
+        }
+        if (!path.startsWith("~") || text.contains("$")) {
+            throw new IllegalArgumentException("expected a full path; only ~/ is expanded");
+        }
+        String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
+        return Path.of(home, text.substring(1));
     }
 
     /**
@@ -240,9 +325,12 @@ public final class Settings {
         problems.add("%s is \"%s\", but must be %s".formatted(source(name), value, expected));
     }
 
+    private boolean isVariable(String name) {
+        return !environment.getOrDefault(PREFIX + name, "").isBlank();
+    }
+
     private String source(String name) {
-        String variable = environment.get(PREFIX + name);
-        if (file == null || (variable != null && !variable.isBlank())) {
+        if (file == null || isVariable(name)) {
             return PREFIX + name;
         }
         return file.keys().getOrDefault(name, key(name));
@@ -269,7 +357,7 @@ public final class Settings {
                 .orElse("none");
     }
 
-    private static String key(Object name) {
+    static String key(Object name) {
         return name.toString().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

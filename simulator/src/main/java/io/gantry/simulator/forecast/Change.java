@@ -1,8 +1,11 @@
 package io.gantry.simulator.forecast;
 
+import io.gantry.common.config.MalformedTextException;
+import io.gantry.common.config.TextFile;
 import io.gantry.common.wire.Json;
 import io.gantry.common.wire.Shape.Structure;
 import io.gantry.common.wire.WireException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -10,6 +13,8 @@ import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -26,9 +31,14 @@ public record Change(String name, SdkPojo request) {
      *
      * @throws BadQuestion that says what is wrong with it
      */
-    public static Change parse(String name, byte[] json) {
+    public static Change parse(String name, byte[] content) {
         try {
-            JsonNode given = JsonMapper.shared().readTree(json);
+            byte[] json = TextFile.decode(name, content).getBytes(StandardCharsets.UTF_8);
+            JsonNode given =
+                    JsonMapper.shared()
+                            .reader()
+                            .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                            .readTree(json);
             Class<? extends SdkPojo> type = type(name, given);
             Structure structure = Structure.of(type);
             SdkPojo request = type.cast(Json.TEXT.read(json, structure));
@@ -40,7 +50,18 @@ public record Change(String name, SdkPojo request) {
                                 .formatted(name, operation(type), unknown.substring(1)));
             }
             return new Change(name, request);
-        } catch (JacksonException | WireException malformed) {
+        } catch (MalformedTextException malformed) {
+            throw new BadQuestion(malformed.getMessage() + ".", malformed);
+        } catch (JacksonException malformed) {
+            TokenStreamLocation at = malformed.getLocation();
+            throw new BadQuestion(
+                    "%s cannot be read as JSON%s: %s"
+                            .formatted(
+                                    name,
+                                    at == null ? "" : " in line " + at.getLineNr(),
+                                    malformed.getOriginalMessage()),
+                    malformed);
+        } catch (WireException malformed) {
             throw new BadQuestion(
                     "%s cannot be read: %s".formatted(name, malformed.getMessage()), malformed);
         }

@@ -49,6 +49,9 @@ public final class EngineAuth {
         } catch (JacksonException notJson) {
             throw new IllegalArgumentException("is not JSON");
         }
+        if (!root.isObject()) {
+            throw new IllegalArgumentException("must be a JSON object of logins by registry");
+        }
         Map<String, RegistryLogin> logins = new TreeMap<>();
         for (Map.Entry<String, JsonNode> entry : root.properties()) {
             RegistryLogin login =

@@ -3,12 +3,11 @@ package io.gantry.worker.lookup;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsContainer.EnvironmentFile;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.config.TextFile;
 import io.gantry.worker.runtime.NamedFailureException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -17,12 +16,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads files of variables: objects of S3 or files of this machine. Among the files of a container
  * the first that has a variable wins, as with Amazon's agent.
  */
 final class EnvironmentFiles {
+    private static final Logger log = LoggerFactory.getLogger(EnvironmentFiles.class);
     private static final Pattern S3_ARN = Pattern.compile("arn:[a-z-]+:s3:::([^/]+)/(.+)");
     private static final String REGION_HEADER = "x-amz-bucket-region";
 
@@ -40,7 +42,15 @@ final class EnvironmentFiles {
         Map<String, String> variables = new TreeMap<>();
         for (EnvironmentFile file : container.environmentFiles()) {
             try {
-                variablesIn(text(task, file)).forEach(variables::putIfAbsent);
+                var content = EnvironmentFileContent.parse(text(task, file));
+                content.variables().forEach(variables::putIfAbsent);
+                if (!content.warnings().isEmpty()) {
+                    log.warn(
+                            "env file {} of task {}: {}",
+                            file.value(),
+                            task.arn(),
+                            String.join("; ", content.warnings()));
+                }
             } catch (IOException failure) {
                 throw new NamedFailureException(
                         "ResourceInitializationError",
@@ -48,31 +58,6 @@ final class EnvironmentFiles {
                         failure);
             }
         }
-        return variables;
-    }
-
-    /**
-     * Lines of the form NAME=VALUE. A line that begins with # is a comment, one without a name, an
-     * equals sign or a value is skipped; blanks and quotation marks belong to the value.
-     *
-     * @see <a
-     *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/use-environment-file.html">environment
-     *     files</a>
-     */
-    static Map<String, String> variablesIn(String text) {
-        Map<String, String> variables = new TreeMap<>();
-        // Editors on Windows write a byte order mark, which is no part of the first name.
-        text.replaceFirst("^\uFEFF", "")
-                .lines()
-                .filter(line -> !line.startsWith("#"))
-                .forEach(
-                        line -> {
-                            int equals = line.indexOf('=');
-                            if (equals > 0 && equals < line.length() - 1) {
-                                variables.put(
-                                        line.substring(0, equals), line.substring(equals + 1));
-                            }
-                        });
         return variables;
     }
 
@@ -85,11 +70,7 @@ final class EnvironmentFiles {
                     "env file %s has more than %d bytes"
                             .formatted(value, AwsClient.BODY_LIMIT_BYTES));
         }
-        try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
-        } catch (CharacterCodingException notUtf8) {
-            throw new IOException("env file %s is not UTF-8".formatted(value), notUtf8);
-        }
+        return TextFile.decode("env file " + value, content);
     }
 
     private byte[] download(AcsTask task, String arn) throws IOException, InterruptedException {

@@ -3,6 +3,8 @@ package io.gantry.worker.lookup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsContainer.AsmAuthData;
 import io.gantry.common.acs.AcsContainer.EcrAuthData;
@@ -98,16 +100,18 @@ final class LookupsTest {
     }
 
     @Test
-    void aByteOrderMarkIsNoPartOfTheFirstName() {
-        assertThat(EnvironmentFiles.variablesIn("\uFEFFA=1\r\nB=2"))
-                .isEqualTo(Map.of("A", "1", "B", "2"));
+    void aByteOrderMarkIsNoPartOfTheFirstName() throws Exception {
+        aws().on("/bucket/one.env", 200, "\uFEFFA=1\r\nB=2");
+        assertThat(variables(WITHOUT_KEYS, "arn:aws:s3:::bucket/one.env"))
+                .containsEntry("A", "1")
+                .containsEntry("B", "2");
     }
 
     @Test
     void linesAreReadAsAmazonsAgentReadsThem() {
         assertThat(
-                        EnvironmentFiles.variablesIn(
-                                """
+                        EnvironmentFileContent.parse(
+                                        """
                                 # comment
                                 A=1
                                  # blanks count=yes
@@ -118,13 +122,35 @@ final class LookupsTest {
                                 alone
 
                                 A=2\r
-                                """))
+                                """)
+                                .variables())
                 .isEqualTo(
                         Map.of(
                                 "A", "2",
                                 " # blanks count", "yes",
                                 "B", "\"quoted # and all\"   ",
-                                "C", "a=b"));
+                                "C", "a=b",
+                                "EMPTY", ""));
+    }
+
+    @Test
+    void linesThatAreIgnoredOrSuspectAreLoggedWithoutTheirText() throws Exception {
+        aws().on("/bucket/one.env", 200, "A=1\n\n# fine\nhunter2\nexport B=2\nC=\"3\"\n");
+        var logger =
+                (ch.qos.logback.classic.Logger)
+                        org.slf4j.LoggerFactory.getLogger(EnvironmentFiles.class);
+        var logged = new ListAppender<ILoggingEvent>();
+        logged.start();
+        logger.addAppender(logged);
+        try {
+            assertThat(variables(WITHOUT_KEYS, "arn:aws:s3:::bucket/one.env"))
+                    .containsEntry("A", "1");
+        } finally {
+            logger.detachAppender(logged);
+        }
+        assertThat(logged.list.toString())
+                .contains("one.env", "line 4 is ignored", "line 5", "line 6")
+                .doesNotContain("hunter2", "line 1", "line 2", "line 3");
     }
 
     @Test

@@ -1,17 +1,16 @@
 package io.gantry.control.services.codedeploy.api;
 
+import io.gantry.common.config.MalformedTextException;
+import io.gantry.common.config.Yaml;
 import io.gantry.common.wire.Hash;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 import software.amazon.awssdk.services.codedeploy.model.CodeDeployException;
 import software.amazon.awssdk.services.codedeploy.model.InvalidRevisionException;
 import software.amazon.awssdk.services.codedeploy.model.RevisionLocation;
@@ -46,38 +45,54 @@ record AppSpec(String taskDefinition, @Nullable String platformVersion) {
             throw invalid("The sha256 is not that of the content.");
         }
         try {
-            // JSON is YAML too. All scalars stay text.
-            var settings = LoadSettings.builder().setSchema(new FailsafeSchema()).build();
-            return read(map(new Load(settings).loadFromString(given.content()), "The AppSpec"));
-        } catch (YamlEngineException malformed) {
-            throw invalid("The AppSpec is neither JSON nor YAML.");
+            return read(map(Yaml.parse("The AppSpec", given.content()), "The AppSpec"));
+        } catch (MalformedTextException malformed) {
+            throw invalid(malformed.getMessage() + ".");
         }
     }
 
     private static AppSpec read(Map<?, ?> spec) {
-        if (member(spec, "Hooks") instanceof List<?> hooks && !hooks.isEmpty()) {
+        Object hooks = member(spec, "Hooks");
+        if (hooks != null && !hooks.equals(List.of())) {
             throw invalid(
                     "Hooks are not supported; the service's deploymentConfiguration can have lifecycleHooks.");
         }
         if (!(member(spec, "Resources") instanceof List<?> resources) || resources.size() != 1) {
             throw invalid("The AppSpec needs Resources with one service.");
         }
+        rejectUnknown(spec, Set.of("version", "resources", "hooks"));
         Map<?, ?> named = map(resources.getFirst(), "The resource");
-        Map<?, ?> resource = map(named.values().stream().findFirst().orElse(null), "The resource");
-        if (!ECS_SERVICE.equals(member(resource, "Type"))) {
+        if (named.size() != 1) {
+            throw invalid("The AppSpec needs Resources with one service; check the indentation.");
+        }
+        Map<?, ?> resource = map(named.values().iterator().next(), "The resource");
+        if (!ECS_SERVICE.equalsIgnoreCase(String.valueOf(member(resource, "Type")))) {
             throw invalid("The Type of the resource must be " + ECS_SERVICE + ".");
         }
         Map<?, ?> properties = map(member(resource, "Properties"), "Properties");
-        for (Object name : properties.keySet()) {
-            if (!KNOWN.contains(String.valueOf(name).toLowerCase(Locale.ROOT))) {
-                throw invalid("The property " + name + " is not supported.");
-            }
-        }
+        rejectUnknown(resource, Set.of("type", "properties"));
+        rejectUnknown(properties, KNOWN);
         if (!(member(properties, "TaskDefinition") instanceof String definition)) {
             throw invalid("The property TaskDefinition is missing.");
         }
         Object platform = member(properties, "PlatformVersion");
-        return new AppSpec(definition, platform == null ? null : platform.toString());
+        if (platform != null && !(platform instanceof String)) {
+            throw invalid("The property PlatformVersion must be one value.");
+        }
+        return new AppSpec(definition, (String) platform);
+    }
+
+    private static void rejectUnknown(Map<?, ?> map, Set<String> known) {
+        var seen = new HashSet<String>();
+        for (Object key : map.keySet()) {
+            String name = String.valueOf(key).toLowerCase(Locale.ROOT);
+            if (!known.contains(name)) {
+                throw invalid("The property " + key + " is not supported.");
+            }
+            if (!seen.add(name)) {
+                throw invalid("The property " + key + " is given twice.");
+            }
+        }
     }
 
     private static Map<?, ?> map(@Nullable Object value, String what) {
