@@ -357,10 +357,5 @@ public final class LogNode implements CommandLog, Replica {
         public boolean isMajority(Set<String> nodes) {
             return 2 * ids.stream().filter(nodes::contains).count() > ids.size();
         }
-
-        @Override
-        public boolean isOlderThan(LogTip tip) {
-            return false;
-        }
     }
 }

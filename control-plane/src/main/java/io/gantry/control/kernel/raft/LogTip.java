@@ -63,9 +63,13 @@ public record LogTip(long term, long command, long changed, int members) {
         return new LogTip(term, command, members.index(), members.fingerprint());
     }
 
-    /** Whether this node knows of a change of the members that is not in {@code known}. */
-    boolean knowsBetterThan(Members known) {
-        return changed > known.index() && members != known.fingerprint();
+    /**
+     * Whether this log has other members than {@code own}, and newer ones. Indexes compare only
+     * within a term: a deposed leader's uncommitted change may have the higher index.
+     */
+    boolean hasNewerMembersThan(LogTip own) {
+        boolean later = term == own.term ? changed > own.changed : term > own.term;
+        return later && changed >= 0 && members != own.members;
     }
 
     Message toMessage() {

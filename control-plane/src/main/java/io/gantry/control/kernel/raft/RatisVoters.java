@@ -24,11 +24,6 @@ record RatisVoters(Group group, PeerLink link, Supplier<LogTip> ownTip) implemen
         public boolean isMajority(Set<String> nodes) {
             return members.isMajority(id -> nodes.contains(id.toString()));
         }
-
-        @Override
-        public boolean isOlderThan(LogTip tip) {
-            return tip.knowsBetterThan(members);
-        }
     }
 
     @Override

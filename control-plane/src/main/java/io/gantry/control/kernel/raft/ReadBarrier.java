@@ -96,12 +96,12 @@ public final class ReadBarrier {
 
     /** Whether this node is a majority by itself and has applied whatever its log holds. */
     private boolean knowsAll() {
-        Voters.Roll roll = voters.roll();
-        if (!roll.isMajority(Set.of(voters.self()))) {
-            return false;
-        }
-        LogTip tip = voters.tip();
-        return !roll.isOlderThan(tip) && tip.command() <= applied.get();
+        // Checked again after the tip is read, in case the members changed in between.
+        return isAlone() && voters.tip().command() <= applied.get() && isAlone();
+    }
+
+    private boolean isAlone() {
+        return voters.roll().isMajority(Set.of(voters.self()));
     }
 
     private void next() {
@@ -145,6 +145,7 @@ public final class ReadBarrier {
     private final class Round {
         private List<Waiter> passing;
         private int attempt;
+        private LogTip own = NOTHING;
         private Voters.Roll roll = voters.roll();
         private Set<String> answered = new HashSet<>();
         private boolean decided;
@@ -157,6 +158,8 @@ public final class ReadBarrier {
 
         void ask() {
             attempt++;
+            // In this order, so that the roll is at least as new as the tip.
+            own = voters.tip();
             roll = voters.roll();
             answered = new HashSet<>();
             decided = false;
@@ -169,7 +172,7 @@ public final class ReadBarrier {
                     tipOf(node, asking);
                 }
             }
-            answered(asking, self, voters.tip());
+            answered(asking, self, own);
         }
 
         private void tipOf(String other, int asking) {
@@ -190,7 +193,7 @@ public final class ReadBarrier {
         }
 
         private void answered(int asking, String from, LogTip tip) {
-            if (asking != attempt || decided || roll.isOlderThan(tip)) {
+            if (asking != attempt || decided || tip.hasNewerMembersThan(own)) {
                 return;
             }
             greatest = LogTip.ORDER.compare(tip, greatest) > 0 ? tip : greatest;

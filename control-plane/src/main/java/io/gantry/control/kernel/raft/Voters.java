@@ -15,9 +15,6 @@ public interface Voters {
 
         /** Whether these may decide. */
         boolean isMajority(Set<String> nodes);
-
-        /** Whether a node with such a log knows of a change of the members that is not in here. */
-        boolean isOlderThan(LogTip tip);
     }
 
     /** Id of this node. */

@@ -64,15 +64,6 @@ class MemberRulesTest {
         assertThat(new Members(-1, List.of(), List.of()).isMajority(up("1"))).isFalse();
     }
 
-    @Test
-    void aTipThatKnowsOfOtherMembersIsBetterOnlyIfItIsNewer() {
-        var known = new Members(7, peers("1 2 3"), List.of());
-        var other = new Members(9, peers("1 2 3 4"), List.of());
-        assertThat(new LogTip(1, 1, 9, other.fingerprint()).knowsBetterThan(known)).isTrue();
-        assertThat(new LogTip(1, 1, 5, other.fingerprint()).knowsBetterThan(known)).isFalse();
-        assertThat(new LogTip(1, 1, 9, known.fingerprint()).knowsBetterThan(known)).isFalse();
-    }
-
     private static MemberRules rules(String members, String up) {
         return new MemberRules(new Members(3, peers(members), List.of()), up(up));
     }
