@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -58,28 +59,9 @@ final class Canonical {
             @Nullable String query,
             String headers,
             String payloadHash) {
-        return text(method, path(path), query, headers, payloadHash);
-    }
-
-    /** The same for S3, which signs the path as it is sent: its keys may hold dots and slashes. */
-    static String s3Request(
-            String method,
-            String path,
-            @Nullable String query,
-            String headers,
-            String payloadHash) {
-        return text(method, path.isEmpty() ? "/" : path, query, headers, payloadHash);
-    }
-
-    private static String text(
-            String method,
-            String canonicalPath,
-            @Nullable String query,
-            String headers,
-            String payloadHash) {
         return method
                 + '\n'
-                + canonicalPath
+                + path(path)
                 + '\n'
                 + query(query)
                 + '\n'
@@ -146,10 +128,14 @@ final class Canonical {
     /** The decoded parameters by name, the last of each. */
     static Map<String, String> fields(@Nullable String query) {
         Map<String, String> fields = new HashMap<>();
-        for (Parameter parameter : parameters(query)) {
-            fields.put(decoded(parameter.name), decoded(parameter.value));
-        }
+        forEachField(query, fields::put);
         return fields;
+    }
+
+    static void forEachField(@Nullable String query, BiConsumer<String, String> action) {
+        for (Parameter parameter : parameters(query)) {
+            action.accept(decoded(parameter.name), decoded(parameter.value));
+        }
     }
 
     private static String decoded(String text) {

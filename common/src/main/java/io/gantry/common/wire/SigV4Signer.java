@@ -1,22 +1,26 @@
 package io.gantry.common.wire;
 
-import io.gantry.common.wire.Canonical.Scope;
 import java.net.URI;
+import java.time.Clock;
 import java.time.Instant;
-import java.util.HexFormat;
+import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
+import software.amazon.awssdk.http.auth.spi.signer.SignRequest;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
+import software.amazon.awssdk.identity.spi.AwsSessionCredentialsIdentity;
 
-/** Signs requests of our own with AWS Signature Version 4. */
+/** Signs outgoing requests with the SDK's Signature Version 4 signer, for any HTTP client. */
 public final class SigV4Signer {
-    // Proxies and HTTP clients change these on the way.
-    private static final Set<String> UNSIGNED =
-            Set.of("authorization", "connection", "expect", "user-agent", "x-amzn-trace-id");
+    private static final AwsV4HttpSigner SIGNER = AwsV4HttpSigner.create();
+    private static final List<String> SIGNATURE_HEADERS =
+            List.of("X-Amz-Date", "X-Amz-Content-Sha256", "X-Amz-Security-Token", "Authorization");
 
     private SigV4Signer() {}
 
@@ -24,7 +28,7 @@ public final class SigV4Signer {
      * The headers to add to a request. The Host header, which is signed too, is taken from the URI
      * unless it is given.
      *
-     * @param headers the request's own headers, which are all signed
+     * @param headers the request's own headers, signed unless proxies may change them
      * @param token the session token of temporary credentials
      */
     public static Map<String, String> sign(
@@ -38,50 +42,32 @@ public final class SigV4Signer {
             String region,
             String service,
             Instant now) {
-        String time = SigV4.TIME.format(now);
-        String payloadHash = Hash.sha256(body);
+        SdkHttpRequest.Builder request = SdkHttpRequest.builder()
+                .method(SdkHttpMethod.fromValue(method))
+                // The SDK knows no WebSocket schemes; their default ports are those of HTTP.
+                .uri(URI.create(uri.toString().replaceFirst("^ws", "http")));
+        headers.forEach(request::putHeader);
+        // The SDK's own parser cuts a value at its first "=".
+        request.clearQueryParameters();
+        Canonical.forEachField(uri.getRawQuery(), request::appendRawQueryParameter);
+        AwsCredentialsIdentity identity = token == null
+                ? AwsCredentialsIdentity.create(accessKey, secret)
+                : AwsSessionCredentialsIdentity.create(accessKey, secret, token);
+        // S3 signs the path as it is sent: its keys may hold dots and slashes.
+        boolean normalize = !service.equals("s3");
+        SdkHttpRequest signed = SIGNER.sign(SignRequest.builder(identity)
+                .request(request.build())
+                .payload(ContentStreamProvider.fromByteArrayUnsafe(body))
+                .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
+                .putProperty(AwsV4HttpSigner.REGION_NAME, region)
+                .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, normalize)
+                .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, normalize)
+                .putProperty(AwsV4HttpSigner.SIGNING_CLOCK, Clock.fixed(now, ZoneOffset.UTC))
+                .build()).request();
         Map<String, String> added = new LinkedHashMap<>();
-        added.put("X-Amz-Date", time);
-        added.put("X-Amz-Content-Sha256", payloadHash);
-        if (token != null) {
-            added.put("X-Amz-Security-Token", token);
+        for (String name : SIGNATURE_HEADERS) {
+            signed.firstMatchingHeader(name).ifPresent(value -> added.put(name, value));
         }
-        Map<String, String> signed = new TreeMap<>();
-        signed.put("host", host(uri));
-        headers.forEach((name, value) -> signed.put(name.toLowerCase(Locale.ROOT), value));
-        added.forEach((name, value) -> signed.put(name.toLowerCase(Locale.ROOT), value));
-        signed.keySet().removeAll(UNSIGNED);
-        var scope = new Scope(time.substring(0, 8), region, service);
-        String path = Objects.requireNonNullElse(uri.getRawPath(), "");
-        String query = uri.getRawQuery();
-        SignedHeaders names = SignedHeaders.of(signed.keySet());
-        String lines = Canonical.headers(names, signed::get);
-        String canonical =
-                service.equals("s3")
-                        ? Canonical.s3Request(method, path, query, lines, payloadHash)
-                        : Canonical.request(method, path, query, lines, payloadHash);
-        byte[] signature = scope.signature(scope.key(secret), time, canonical);
-        added.put(
-                "Authorization",
-                "%s Credential=%s/%s, SignedHeaders=%s, Signature=%s"
-                        .formatted(
-                                Canonical.ALGORITHM,
-                                accessKey,
-                                scope,
-                                names.text(),
-                                HexFormat.of().formatHex(signature)));
         return added;
-    }
-
-    private static String host(URI uri) {
-        int port = uri.getPort();
-        boolean isUsual =
-                port < 0
-                        || switch (uri.getScheme()) {
-                            case "http", "ws" -> port == 80;
-                            case "https", "wss" -> port == 443;
-                            default -> false;
-                        };
-        return isUsual ? uri.getHost() : uri.getHost() + ':' + port;
     }
 }

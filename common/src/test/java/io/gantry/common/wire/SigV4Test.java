@@ -168,11 +168,11 @@ class SigV4Test {
     @Test
     void bytesThatAreNotTextAreNotConfused() {
         Map<String, String> headers =
-                signed(URI.create("ws://localhost/ws?x=%FF"), null, time.now());
+                signed(URI.create("ws://localhost/ws?x=%EF%BF%BD"), null, time.now());
 
-        assertThat(verifier.verify(get("x=%ff", headers)).accessKey()).isEqualTo("AKID");
+        assertThat(verifier.verify(get("x=%ef%bf%bd", headers)).accessKey()).isEqualTo("AKID");
         assertRefused(get("x=%FE", headers));
-        assertRefused(get("x=%EF%BF%BD", headers));
+        assertRefused(get("x=%FF", headers));
     }
 
     @Test
