@@ -231,7 +231,12 @@ final class JsonReader {
     /** In one notation, as the SDK compares numbers by theirs. */
     private Document documentNumber() {
         finite(in.isNaN() ? Double.NaN : 0);
-        BigDecimal value = in.getDecimalValue();
+        BigDecimal value;
+        try {
+            value = in.getDecimalValue();
+        } catch (NumberFormatException exponentTooLarge) {
+            throw WireException.malformed("DECIMAL_VALUE is out of range");
+        }
         if (Math.abs((long) value.scale()) > LARGEST_SCALE) {
             throw WireException.malformed("DECIMAL_VALUE is out of range");
         }

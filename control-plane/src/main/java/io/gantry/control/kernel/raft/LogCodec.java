@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.raft;
 
+import io.gantry.common.wire.WireException;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Kinds;
 import io.gantry.control.kernel.state.Reply;
@@ -104,7 +105,8 @@ public final class LogCodec {
         bytes.get(bytes.position() + skip, copy);
         try (MappingIterator<T> items = reader.readValues(copy)) {
             return items.readAll();
-        } catch (JacksonException malformed) {
+        } catch (JacksonException | WireException | AssertionError malformed) {
+            // An AssertionError comes from a record that validates its members.
             throw new UndecodableException("cannot read an entry", malformed);
         }
     }
