@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -73,5 +74,29 @@ class RegexTest {
         assertThat(Regex.of("(a+)+b").matches(text)).isFalse();
         assertThat(Regex.of("((a|a)*)*b").matches(text)).isFalse();
         assertThat(Regex.of("(.*a){50}").matches(text)).isFalse();
+    }
+
+
+    /** Stored constraints have these patterns, which RE2's own syntax reads differently. */
+    @Test
+    void storedPatternsKeepTheirMeaning() {
+        assertThat(Regex.of("a{02}").matches("aa")).isTrue();
+        assertThat(Regex.of("a.b").matches("a\nb")).isTrue();
+        assertThat(Regex.of("\\s[^\\S]").matches("\u000b\u000b")).isTrue();
+        assertThat(Regex.of("Ax|[Aa]y").matches("ay")).isTrue();
+        assertThat(Regex.of("[Aa]x|Ay").matches("ay")).isFalse();
+    }
+
+    @Test
+    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void repetitionsOfNothingAreNotExpanded() {
+        Regex regex = Regex.of("(((((){1000}){1000}){1000}){1000})a");
+        assertThat(regex.matches("a")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"((^){999}){4}a", "((a?){999}){2}", "(a|){1000}", "(a{0,999}){2}", "((|){999}){2}a", "((^^^a?){799})"})
+    void theLargestPatternsFitTheStack(String pattern) {
+        assertThat(Regex.of(pattern).matches("a")).isTrue();
     }
 }
