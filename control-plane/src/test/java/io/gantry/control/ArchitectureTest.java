@@ -59,7 +59,7 @@ class ArchitectureTest {
                                                         "software.amazon.awssdk.services..model..",
                                                         "software.amazon.awssdk.utils.builder..",
                                                         "com.fasterxml.jackson.annotation..",
-"com.google.re2j..",
+                                                        "com.google.re2j..",
                                                         "org.jspecify.."))),
                 noClasses()
                         .that()

@@ -28,7 +28,9 @@ final class Text {
         var bytes = new String(document, StandardCharsets.ISO_8859_1);
         // Half a pair comes from an escape, UTF-32 (which has zero bytes), three bytes that begin
         // with ED, or an overlong or out-of-range sequence of four bytes.
-        return "\\\0\u00ed\u00f0\u00f1\u00f2\u00f3\u00f4\u00f5\u00f6\u00f7".chars().allMatch(c -> bytes.indexOf(c) < 0);
+        return "\\\0\u00ed\u00f0\u00f1\u00f2\u00f3\u00f4\u00f5\u00f6\u00f7"
+                .chars()
+                .allMatch(c -> bytes.indexOf(c) < 0);
     }
 
     /** The text as UTF-8, with whatever has none replaced. */

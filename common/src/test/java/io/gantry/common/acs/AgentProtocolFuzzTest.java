@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Any frame is malformed, of an unknown type, or a message that survives a round trip. */
 class AgentProtocolFuzzTest {
@@ -25,21 +26,28 @@ class AgentProtocolFuzzTest {
         fuzz(frames, TcsCodec::decode, TcsCodec::encode);
     }
 
-    private static <T> void fuzz(List<String> frames, Function<String, T> decode, Function<T, String> encode) {
+    private static <T> void fuzz(
+            List<String> frames, Function<String, T> decode, Function<T, String> encode) {
         var fuzzer = new Fuzzer();
         var accepted = new AtomicInteger();
-        fuzzer.run(_ -> fuzzer.mutate(fuzzer.pick(frames).getBytes(StandardCharsets.UTF_8)), input -> {
-            T message;
-            try {
-                message = decode.apply(new String(input, StandardCharsets.UTF_8));
-            } catch (MalformedMessageException rejected) {
-                return;
-            }
-            if (message != null) {
-                accepted.incrementAndGet();
-                assertThat(decode.apply(encode.apply(message))).isEqualTo(message);
-            }
-        });
+        fuzzer.run(
+                _ -> fuzzer.mutate(fuzzer.pick(frames).getBytes(StandardCharsets.UTF_8)),
+                input -> {
+                    T message;
+                    try {
+                        message = decode.apply(new String(input, StandardCharsets.UTF_8));
+                    } catch (MalformedMessageException rejected) {
+                        return;
+                    }
+                    if (message != null) {
+                        accepted.incrementAndGet();
+                        // As JSON, because an absent "essential" is written as the false that it
+                        // means.
+                        String frame = encode.apply(message);
+                        assertThat(JsonMapper.shared().readTree(encode.apply(decode.apply(frame))))
+                                .isEqualTo(JsonMapper.shared().readTree(frame));
+                    }
+                });
         assertThat(accepted.get()).isBetween(1, Fuzzer.ROUNDS - 1);
     }
 

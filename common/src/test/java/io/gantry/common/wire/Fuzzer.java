@@ -14,16 +14,63 @@ public final class Fuzzer {
     public static final int ROUNDS = Integer.getInteger("gantry.fuzz", 2_000);
     public static final long SEED = Long.getLong("gantry.seed", 1);
 
-    private static final Pattern JSON_VALUE = Pattern.compile("(?<=[:\\[])(\"[^\"]*\"|[\\w.-]+|\\{[^{}]*}|\\[[^\\[\\]]*])");
-    private static final List<String> JSON_VALUES = List.of(
-            "null", "true", "0", "-1", "-0.0", "0.5", "1e999", "1e-999", "1e9999999999", "2147483648",
-            "9223372036854775808", "\"\"", "\"NaN\"", "\"\\ud83d\"", "\"\\u0000\"", "[]", "[null]", "[[]]", "{}",
-            "{\"a\":null}", "[{}]", "\"+999999999-12-31T23:59:59Z\"");
+    private static final Pattern JSON_VALUE =
+            Pattern.compile("(?<=[:\\[])(\"[^\"]*\"|[\\w.-]+|\\{[^{}]*}|\\[[^\\[\\]]*])");
+    private static final List<String> JSON_VALUES =
+            List.of(
+                    "null",
+                    "true",
+                    "0",
+                    "-1",
+                    "-0.0",
+                    "0.5",
+                    "1e999",
+                    "1e-999",
+                    "1e9999999999",
+                    "2147483648",
+                    "9223372036854775808",
+                    "\"\"",
+                    "\"NaN\"",
+                    "\"\\ud83d\"",
+                    "\"\\u0000\"",
+                    "[]",
+                    "[null]",
+                    "[[]]",
+                    "{}",
+                    "{\"a\":null}",
+                    "[{}]",
+                    "\"+999999999-12-31T23:59:59Z\"");
+
     /** Extreme lengths, tags, special numbers and invalid UTF-8, as CBOR encodes them. */
-    private static final List<String> CBOR_ITEMS = List.of(
-            "f6", "f7", "ff", "9f", "bf", "7f", "5f", "40", "c1", "c240", "c349ffffffffffffffffff", "c4822001",
-            "c4821a7fffffff01", "c4823a7fffffff01", "f97e00", "f97c00", "1bffffffffffffffff", "3bffffffffffffffff",
-            "7a7fffffff", "5a7fffffff", "9a7fffffff", "ba7fffffff", "d81900", "d90100", "63eda0bd", "64f7bfbfbf", "64f08da0bd");
+    private static final List<String> CBOR_ITEMS =
+            List.of(
+                    "f6",
+                    "f7",
+                    "ff",
+                    "9f",
+                    "bf",
+                    "7f",
+                    "5f",
+                    "40",
+                    "c1",
+                    "c240",
+                    "c349ffffffffffffffffff",
+                    "c4822001",
+                    "c4821a7fffffff01",
+                    "c4823a7fffffff01",
+                    "f97e00",
+                    "f97c00",
+                    "1bffffffffffffffff",
+                    "3bffffffffffffffff",
+                    "7a7fffffff",
+                    "5a7fffffff",
+                    "9a7fffffff",
+                    "ba7fffffff",
+                    "d81900",
+                    "d90100",
+                    "63eda0bd",
+                    "64f7bfbfbf",
+                    "64f08da0bd");
 
     private final Random random = new Random(SEED);
 
@@ -43,7 +90,9 @@ public final class Fuzzer {
                 check.accept(input);
             } catch (RuntimeException | AssertionError failure) {
                 throw new AssertionError(
-                        "seed %d, round %d: %s; input %s".formatted(SEED, round, failure, HexFormat.of().formatHex(input)), failure);
+                        "seed %d, round %d: %s; input %s"
+                                .formatted(SEED, round, failure, HexFormat.of().formatHex(input)),
+                        failure);
             }
         }
     }
@@ -56,11 +105,18 @@ public final class Fuzzer {
             int to = Math.min(bytes.length(), from + random.nextInt(12));
             switch (random.nextInt(8)) {
                 case 0 -> bytes.setCharAt(from, (char) random.nextInt(256));
-                case 1 -> bytes.setCharAt(from, (char) (bytes.charAt(from) ^ (1 << random.nextInt(8))));
+                case 1 ->
+                        bytes.setCharAt(
+                                from, (char) (bytes.charAt(from) ^ (1 << random.nextInt(8))));
                 case 2 -> bytes.delete(from, random.nextInt(4) == 0 ? bytes.length() : to);
                 case 3 -> bytes.insert(random.nextInt(bytes.length()), bytes.substring(from, to));
-                case 4, 5 -> bytes.replace(from, random.nextBoolean() ? from + 1 : to,
-                        new String(HexFormat.of().parseHex(pick(CBOR_ITEMS)), StandardCharsets.ISO_8859_1));
+                case 4, 5 ->
+                        bytes.replace(
+                                from,
+                                random.nextBoolean() ? from + 1 : to,
+                                new String(
+                                        HexFormat.of().parseHex(pick(CBOR_ITEMS)),
+                                        StandardCharsets.ISO_8859_1));
                 default -> replaceJsonValue(bytes);
             }
         }

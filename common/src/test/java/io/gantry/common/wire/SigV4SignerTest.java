@@ -14,15 +14,29 @@ class SigV4SignerTest {
     private final VirtualTime time = new VirtualTime();
 
     private Map<String, String> sign(URI uri, Map<String, String> headers) {
-        return SigV4Signer.sign("GET", uri, headers, new byte[0], "AKID", "secret", null, "eu-west-1", "ecs", time.now());
+        return SigV4Signer.sign(
+                "GET",
+                uri,
+                headers,
+                new byte[0],
+                "AKID",
+                "secret",
+                null,
+                "eu-west-1",
+                "ecs",
+                time.now());
     }
 
-    private void assertVerifies(URI uri, Map<String, String> signature, Map<String, String> received) {
+    private void assertVerifies(
+            URI uri, Map<String, String> signature, Map<String, String> received) {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(signature);
         headers.putAll(received);
-        var request = new HttpRequest("GET", uri.getRawPath(), uri.getRawQuery(), headers::get, new byte[0]);
-        assertThat(new SigV4((_, _) -> "secret", time).verify(request).accessKey()).isEqualTo("AKID");
+        var request =
+                new HttpRequest(
+                        "GET", uri.getRawPath(), uri.getRawQuery(), headers::get, new byte[0]);
+        assertThat(new SigV4((_, _) -> "secret", time).verify(request).accessKey())
+                .isEqualTo("AKID");
     }
 
     @ParameterizedTest
@@ -48,7 +62,9 @@ class SigV4SignerTest {
     @Test
     void aProxyMayAppendToForwardedFor() {
         URI uri = URI.create("http://node/");
-        assertVerifies(uri, sign(uri, Map.of("X-Forwarded-For", "10.0.0.1")),
+        assertVerifies(
+                uri,
+                sign(uri, Map.of("X-Forwarded-For", "10.0.0.1")),
                 Map.of("Host", "node", "X-Forwarded-For", "10.0.0.1, 10.0.0.2"));
     }
 }

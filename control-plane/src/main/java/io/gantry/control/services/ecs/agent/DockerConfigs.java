@@ -67,12 +67,13 @@ final class DockerConfigs {
         return node;
     }
 
-    /** Docker needs a prefix: a single string runs in a shell, several run directly. */
+    /** Docker needs a prefix: a single string with shell syntax runs in a shell. */
     private static List<String> test(List<String> command) {
         if (command.getFirst().equals("CMD") || command.getFirst().equals("CMD-SHELL")) {
             return command;
         }
-        String prefix = command.size() == 1 ? "CMD-SHELL" : "CMD";
+        boolean shell = command.size() == 1 && !command.getFirst().matches("[\\w./-]+");
+        String prefix = shell ? "CMD-SHELL" : "CMD";
         return Stream.concat(Stream.of(prefix), command.stream()).toList();
     }
 

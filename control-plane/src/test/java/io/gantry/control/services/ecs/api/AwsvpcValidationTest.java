@@ -60,6 +60,9 @@ class AwsvpcValidationTest extends AwsvpcFixture {
         run(1, in(A));
         register(c -> c.healthCheck(h -> h.command("test", "-f", "/ready")));
         run(1, in(A));
+        // An image without a shell, such as the OpenTelemetry collector's.
+        register(c -> c.healthCheck(h -> h.command("/healthcheck")));
+        run(1, in(A));
         var state = office.log.ecs();
         assertThat(
                         state.tasks()
@@ -72,6 +75,7 @@ class AwsvpcValidationTest extends AwsvpcFixture {
                                                         .dockerConfig()
                                                         .config()))
                 .satisfiesExactlyInAnyOrder(
+                        config -> assertThat(config).contains("[\"CMD\",\"/healthcheck\"]"),
                         config -> assertThat(config).contains("[\"CMD-SHELL\",\"test -f /ready\"]"),
                         config ->
                                 assertThat(config)

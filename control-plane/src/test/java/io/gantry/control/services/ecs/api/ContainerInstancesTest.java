@@ -247,8 +247,8 @@ class ContainerInstancesTest {
     @Test
     void mistakesHaveTheWordsOfEcs() {
         assertThatThrownBy(() -> ecs.describeContainerInstances(r -> r.cluster("demo")))
-                .isInstanceOf(ClientException.class)
-                .hasMessageContaining("Container Instances cannot be empty.");
+                .isInstanceOf(InvalidParameterException.class)
+                .hasMessageContaining("Container instance cannot be empty.");
         String id = "0123456789abcdef0123456789abcdef";
         var failure =
                 ecs.describeContainerInstances(r -> r.cluster("demo").containerInstances(id))

@@ -357,7 +357,7 @@ class ContainerRulesTest {
                         c ->
                                 c.portMappings(
                                         p -> p.containerPortRange("80-90"),
-                                        p -> p.containerPortRange("85-95").protocol("udp"))),
+                                        p -> p.containerPortRange("85-95").protocol("tcp"))),
                 bad(
                         WRONG + "Port ranges must not overlap: '70-99'.",
                         c ->

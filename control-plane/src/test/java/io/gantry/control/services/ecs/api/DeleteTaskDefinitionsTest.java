@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.ClientException;
 import software.amazon.awssdk.services.ecs.model.Failure;
@@ -122,9 +124,38 @@ class DeleteTaskDefinitionsTest {
                                         r -> r.taskDefinitions(Collections.nCopies(11, "web:1"))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("Size of TaskDefinition references list cannot exceed 10");
-        assertThatThrownBy(() -> ecs.deleteTaskDefinitions(r -> r.taskDefinitions("web")))
-                .isInstanceOf(ClientException.class)
-                .hasMessageContaining("Revision is missing.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "web",
+                "web:x",
+                "web:",
+                "",
+                "no good:1",
+                "web:99999999999",
+                "arn:aws",
+                "arn:aws:ecs:us-east-1:123456789012:cluster/web",
+                "arn:aws:ecs:ap-south-2:999999999999:task-definition/web:1"
+            })
+    void aMalformedNameIsOneFailure(String name) {
+        office.definition("web");
+        inactive("web:1");
+        var failure =
+                Failure.builder()
+                        .arn(name)
+                        .reason(
+                                "The specified task definition identifier is invalid. Specify a valid name or ARN and try again.")
+                        .build();
+
+        assertThat(ecs.deleteTaskDefinitions(r -> r.taskDefinitions(name)).failures())
+                .containsExactly(failure);
+        assertThat(listed("INACTIVE")).containsExactly("web:1");
+
+        var mixed = ecs.deleteTaskDefinitions(r -> r.taskDefinitions(name, "web:1"));
+        assertThat(mixed.failures()).containsExactly(failure);
+        assertThat(mixed.taskDefinitions()).extracting(TaskDefinition::revision).containsExactly(1);
     }
 
     @Test

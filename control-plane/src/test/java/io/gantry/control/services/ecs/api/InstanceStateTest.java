@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.EcsClient;
-import software.amazon.awssdk.services.ecs.model.ClientException;
 import software.amazon.awssdk.services.ecs.model.ContainerInstance;
 import software.amazon.awssdk.services.ecs.model.ContainerInstanceField;
 import software.amazon.awssdk.services.ecs.model.ContainerInstanceHealthStatus;
@@ -169,7 +168,7 @@ class InstanceStateTest {
                     r -> r.containerInstances(arn).status(status));
         }
         refused(
-                ClientException.class,
+                InvalidParameterException.class,
                 "Container Instances cannot be empty.",
                 r -> r.status("ACTIVE"));
         refused(

@@ -6,7 +6,10 @@ import io.gantry.common.wire.HttpReply;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.PortMapping;
 
 /** The forms that task definitions written for AWS have, the rare ones too, all register. */
 class OrdinaryDefinitionsTest {
@@ -47,6 +50,7 @@ class OrdinaryDefinitionsTest {
                         + "'revision':7,'status':'ACTIVE','compatibilities':['EC2','FARGATE'],'registeredAt':'2024-01-01T00:00:00Z','requiresAttributes':[{'name':'a'}],",
                 "'requiresCompatibilities':['FARGATE'],'networkMode':'awsvpc','cpu':'.25 vcpu','memory':'.5 gb',",
                 "'requiresCompatibilities':['EC2','FARGATE'],'networkMode':'awsvpc','cpu':'1024','memory':'3072',",
+                "'volumes':[{'name':'_data'},{'name':'-x','dockerVolumeConfiguration':{'scope':'task'}}],",
                 "'volumes':[{'name':'a','host':{'sourcePath':'/srv'}},{'name':'b','dockerVolumeConfiguration':{'scope':'shared','autoprovision':true}}],"
             })
     void taskMembers(String members) {
@@ -60,6 +64,9 @@ class OrdinaryDefinitionsTest {
                 "'portMappings':[{'name':'c-80-tcp','containerPort':80,'hostPort':80,'protocol':'tcp','appProtocol':'http'}],",
                 "'portMappings':[{'containerPort':53,'protocol':'tcp'},{'containerPort':53,'protocol':'udp'}],",
                 "'healthCheck':{'command':['CMD-SHELL','curl -f http://localhost/ || exit 1']},",
+                "'portMappings':[{'containerPortRange':'5000-5010'},{'containerPortRange':'5000-5010','protocol':'udp'}],",
+                "'portMappings':[{'containerPort':5004},{'containerPortRange':'5000-5010','protocol':'udp'}],",
+                "'healthCheck':{'command':['CMD','true'],'interval':300,'timeout':120},",
                 "'healthCheck':{'command':['curl','-f','http://localhost/']},",
                 "'environmentFiles':[{'type':'s3','value':'arn:aws:s3:::bucket/app.env'}],",
                 "'cpu':0,'environment':[],'environmentFiles':[],'mountPoints':[],'volumesFrom':[],'ulimits':[],'systemControls':[],'secrets':[],'links':null,",
@@ -90,5 +97,31 @@ class OrdinaryDefinitionsTest {
     void secrets(String valueFrom) {
         assertRegisters(
                 FARGATE + ROLE, "'secrets':[{'name':'S','valueFrom':'%s'}],".formatted(valueFrom));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TCP, tcp", "UDP, udp", "Udp, udp", "'', tcp"})
+    void protocolsAreReadInAnyCase(String given, String stored) {
+        var container =
+                ContainerDefinition.builder()
+                        .name("c")
+                        .image("app")
+                        .memory(64)
+                        .portMappings(
+                                PortMapping.builder().containerPort(53).protocol(given).build())
+                        .build();
+        var registered =
+                new Office()
+                        .ecs.registerTaskDefinition(
+                                r -> r.family("f").containerDefinitions(container));
+        assertThat(
+                        registered
+                                .taskDefinition()
+                                .containerDefinitions()
+                                .getFirst()
+                                .portMappings()
+                                .getFirst()
+                                .protocolAsString())
+                .isEqualTo(stored);
     }
 }

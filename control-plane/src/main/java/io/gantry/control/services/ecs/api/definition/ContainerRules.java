@@ -239,7 +239,7 @@ final class ContainerRules {
         }
         return check.toBuilder()
                 .interval(within("interval", check.interval(), 5, 300, 30))
-                .timeout(within("timeout", check.timeout(), 2, 60, 5))
+                .timeout(within("timeout", check.timeout(), 2, 120, 5))
                 .retries(within("retries", check.retries(), 1, 10, 3))
                 .startPeriod(
                         check.startPeriod() == null

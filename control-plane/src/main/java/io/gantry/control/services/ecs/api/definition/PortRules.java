@@ -5,10 +5,12 @@ import io.gantry.control.services.ecs.api.common.ValidationErrors;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.PortMapping;
 import software.amazon.awssdk.services.ecs.model.TransportProtocol;
 
@@ -26,7 +28,7 @@ final class PortRules {
 
     private final ValidationErrors complaints;
     private final @Nullable String networkMode;
-    private final Set<Integer> single = new HashSet<>();
+    private final BitSet single = new BitSet();
     private final BitSet inRanges = new BitSet();
     private final Set<String> names = new HashSet<>();
     private int ranges;
@@ -53,7 +55,7 @@ final class PortRules {
                         "The name of a port mapping is invalid or not unique: " + name);
             }
         }
-        if (single.stream().anyMatch(inRanges::get)) {
+        if (single.intersects(inRanges)) {
             throw complaints.wrong("A port can only be included in one port mapping.");
         }
         return mappings.stream().map(this::normal).toList();
@@ -64,7 +66,7 @@ final class PortRules {
         if (mapping.hostPort() != null) {
             within("hostPort", mapping.hostPort(), 0);
         }
-        single.add(mapping.containerPort());
+        single.set(offset(mapping) + mapping.containerPort());
     }
 
     private void within(String member, @Nullable Integer port, int least) {
@@ -98,21 +100,35 @@ final class PortRules {
         if (++ranges > MOST_RANGES) {
             throw complaints.wrong("There can be at most 100 port ranges.");
         }
-        int taken = inRanges.nextSetBit(first);
-        if (taken >= 0 && taken <= last) {
+        int offset = offset(mapping);
+        int taken = inRanges.nextSetBit(offset + first);
+        if (taken >= 0 && taken <= offset + last) {
             throw complaints.wrong("Port ranges must not overlap: '" + text + "'.");
         }
-        inRanges.set(first, last + 1);
+        inRanges.set(offset + first, offset + last + 1);
     }
 
-    private static TransportProtocol protocol(PortMapping mapping) {
-        return mapping.protocol() == TransportProtocol.UDP
-                ? TransportProtocol.UDP
-                : TransportProtocol.TCP;
+    /** TCP and UDP ports are distinct; the bit sets hold the UDP ports after the TCP ports. */
+    private static int offset(PortMapping mapping) {
+        return mapping.protocol() == TransportProtocol.UDP ? LARGEST_PORT + 1 : 0;
+    }
+
+    /** Protocols are read in any letter case, and default to TCP. */
+    static ContainerDefinition withProtocols(ContainerDefinition container) {
+        return container.toBuilder()
+                .portMappings(
+                        container.portMappings().stream().map(PortRules::withProtocol).toList())
+                .build();
+    }
+
+    private static PortMapping withProtocol(PortMapping mapping) {
+        String given = mapping.protocolAsString();
+        String protocol = given == null || given.isEmpty() ? "tcp" : given.toLowerCase(Locale.ROOT);
+        return mapping.toBuilder().protocol(protocol).build();
     }
 
     private PortMapping normal(PortMapping mapping) {
-        PortMapping.Builder normal = mapping.toBuilder().protocol(protocol(mapping));
+        PortMapping.Builder normal = mapping.toBuilder();
         if (mapping.containerPortRange() != null) {
             return normal.build();
         }

@@ -61,7 +61,10 @@ public final class TaskDefinitionRules {
 
     /** Throws an error that names what is wrong, in the words of ECS where they are known. */
     public static Checked check(RegisterTaskDefinitionRequest request) {
-        return new TaskDefinitionRules(withUpperCasePlatform(request)).check();
+        List<ContainerDefinition> containers =
+                request.containerDefinitions().stream().map(PortRules::withProtocols).toList();
+        var normalized = request.toBuilder().containerDefinitions(containers).build();
+        return new TaskDefinitionRules(withUpperCasePlatform(normalized)).check();
     }
 
     /** Definitions in use say {@code x86_64} as well as {@code X86_64}. */

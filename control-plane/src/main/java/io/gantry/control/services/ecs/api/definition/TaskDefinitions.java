@@ -16,10 +16,12 @@ import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.ClientException;
 import software.amazon.awssdk.services.ecs.model.DeleteTaskDefinitionsRequest;
 import software.amazon.awssdk.services.ecs.model.DeleteTaskDefinitionsResponse;
 import software.amazon.awssdk.services.ecs.model.DeregisterTaskDefinitionRequest;
@@ -27,6 +29,7 @@ import software.amazon.awssdk.services.ecs.model.DeregisterTaskDefinitionRespons
 import software.amazon.awssdk.services.ecs.model.DescribeTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.DescribeTaskDefinitionResponse;
 import software.amazon.awssdk.services.ecs.model.Failure;
+import software.amazon.awssdk.services.ecs.model.InvalidParameterException;
 import software.amazon.awssdk.services.ecs.model.ListTaskDefinitionFamiliesRequest;
 import software.amazon.awssdk.services.ecs.model.ListTaskDefinitionFamiliesResponse;
 import software.amazon.awssdk.services.ecs.model.ListTaskDefinitionsRequest;
@@ -46,6 +49,9 @@ public final class TaskDefinitions {
     private static final String STILL_ACTIVE =
             "The specified task definition is still in ACTIVE status. Please deregister the target"
                     + " and try again.";
+    private static final String MALFORMED =
+            "The specified task definition identifier is invalid. Specify a valid name or ARN and"
+                    + " try again.";
     private static final String UNKNOWN =
             "The specified task definition does not exist. Specify a valid account, family, revision"
                     + " and try again.";
@@ -119,16 +125,21 @@ public final class TaskDefinitions {
             throw ApiErrors.invalid("Size of TaskDefinition references list cannot exceed 10");
         }
         var refs = new Refs(EcsArns.of(quorum.state()));
-        List<TaskDefinitionKey> keys =
-                request.taskDefinitions().stream()
-                        .map(given -> revision(refs.definition(given)))
-                        .distinct()
-                        .toList();
-        quorum.accept(new DefinitionCommand.DeleteTaskDefinitions(keys));
+        var keys = new LinkedHashSet<TaskDefinitionKey>();
+        var failures = new ArrayList<Failure>();
+        for (String given : request.taskDefinitions()) {
+            try {
+                keys.add(revision(refs.definition(given)));
+            } catch (ClientException | InvalidParameterException malformed) {
+                failures.add(Failure.builder().arn(given).reason(MALFORMED).build());
+            }
+        }
+        if (!keys.isEmpty()) {
+            quorum.accept(new DefinitionCommand.DeleteTaskDefinitions(List.copyOf(keys)));
+        }
         ClusterState state = quorum.state();
         EcsArns names = EcsArns.of(state);
         var deleted = new ArrayList<TaskDefinition>();
-        var failures = new ArrayList<Failure>();
         for (TaskDefinitionKey key : keys) {
             TaskDefinitionRow row = state.taskDefinitions().get(key);
             if (row != null && row.goes()) {

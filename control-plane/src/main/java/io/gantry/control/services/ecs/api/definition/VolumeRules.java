@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.ecs.model.Volume;
  * volume of the container engine.
  */
 final class VolumeRules {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,254}");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9_.-]{0,254}");
     private static final Pattern DRIVER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.:/-]{0,90}");
 
     private VolumeRules() {}
@@ -54,6 +54,10 @@ final class VolumeRules {
             throw wrong(name, "Only one of 'host' and 'dockerVolumeConfiguration' can be given.");
         }
         boolean shared = docker.scope() == Scope.SHARED;
+        // The container engine sees a shared volume's name without a prefix.
+        if (shared && !Character.isLetterOrDigit(name.charAt(0))) {
+            throw wrong(name, "The name of a shared volume must begin with a letter or a digit.");
+        }
         if (Boolean.TRUE.equals(docker.autoprovision()) && !shared) {
             throw wrong(name, "'autoprovision' can only be used if the scope is shared.");
         }

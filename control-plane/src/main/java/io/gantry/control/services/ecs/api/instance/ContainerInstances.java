@@ -120,7 +120,7 @@ public final class ContainerInstances {
 
     public DescribeContainerInstancesResponse describe(DescribeContainerInstancesRequest request) {
         if (request.containerInstances().isEmpty()) {
-            throw ApiErrors.client("Container Instances cannot be empty.");
+            throw ApiErrors.invalid("Container instance cannot be empty.");
         }
         if (request.containerInstances().size() > MOST_DESCRIBED) {
             throw ApiErrors.invalid("Container Instances cannot have more than 100 elements.");
@@ -159,7 +159,7 @@ public final class ContainerInstances {
     public UpdateContainerInstancesStateResponse updateState(
             UpdateContainerInstancesStateRequest request) {
         if (request.containerInstances().isEmpty()) {
-            throw ApiErrors.client("Container Instances cannot be empty.");
+            throw ApiErrors.invalid("Container Instances cannot be empty.");
         }
         if (request.containerInstances().size() > MOST_UPDATED) {
             throw ApiErrors.invalid("Container Instances cannot have more than 10 elements.");

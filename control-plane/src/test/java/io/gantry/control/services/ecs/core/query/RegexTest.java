@@ -76,7 +76,6 @@ class RegexTest {
         assertThat(Regex.of("(.*a){50}").matches(text)).isFalse();
     }
 
-
     /** Stored constraints have these patterns, which RE2's own syntax reads differently. */
     @Test
     void storedPatternsKeepTheirMeaning() {
@@ -95,7 +94,15 @@ class RegexTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"((^){999}){4}a", "((a?){999}){2}", "(a|){1000}", "(a{0,999}){2}", "((|){999}){2}a", "((^^^a?){799})"})
+    @ValueSource(
+            strings = {
+                "((^){999}){4}a",
+                "((a?){999}){2}",
+                "(a|){1000}",
+                "(a{0,999}){2}",
+                "((|){999}){2}a",
+                "((^^^a?){799})"
+            })
     void theLargestPatternsFitTheStack(String pattern) {
         assertThat(Regex.of(pattern).matches("a")).isTrue();
     }
