@@ -70,7 +70,7 @@ data-dir: /var/lib/gantry/control-plane
 # never, until it counts as lost and its service tasks are replaced; and what becomes of those when it
 # is back: stop-returned, they ended before others were started, or keep-returned, they go on
 # unless others have been started. The same on all nodes, as the leader's count; the tag
-# gantry:lost-after of a cluster or service wins.
+# gantry:lost-after of a cluster or service wins. Tasks on Amazon's agent are never lost.
 #worker-disconnected-after: 15s
 #worker-lost-after: 60s
 #worker-on-return: stop-returned

@@ -9,16 +9,34 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 
-/** A call of the ECS API as its clients make it. */
-record ApiRequest(String operation, JsonObject input) {
+/** A call of an AWS API as its clients make it. */
+record ApiRequest(Service service, String operation, JsonObject input) {
     static final String KEY = "AKIABENCHMARK0000000";
     static final String SECRET = "benchmark";
 
     /** Each takes some seconds, and whoever starts a million tasks has to wait for a while. */
     private static final int TRIES = 50;
+
+    /** A service of the awsJson1_1 protocol. */
+    enum Service {
+        ECS("AmazonEC2ContainerServiceV20141113."),
+        SSM("AmazonSSM.");
+
+        private final String targetPrefix;
+
+        Service(String targetPrefix) {
+            this.targetPrefix = targetPrefix;
+        }
+    }
+
+    /** A call of ECS. */
+    ApiRequest(String operation, JsonObject input) {
+        this(Service.ECS, operation, input);
+    }
 
     /** All bytes of the request, signed as of now; servers take them for some minutes. */
     byte[] signed(int port) {
@@ -29,8 +47,9 @@ record ApiRequest(String operation, JsonObject input) {
         byte[] body = input.encode().getBytes(StandardCharsets.UTF_8);
         Map<String, String> headers = new LinkedHashMap<>(more);
         headers.put("Content-Type", "application/x-amz-json-1.1");
-        headers.put("X-Amz-Target", "AmazonEC2ContainerServiceV20141113." + operation);
-        headers.putAll(signature("POST", URI.create("http://127.0.0.1:" + port), headers, body));
+        headers.put("X-Amz-Target", service.targetPrefix + operation);
+        headers.putAll(
+                signature(service, "POST", URI.create("http://127.0.0.1:" + port), headers, body));
         var head = new StringBuilder("POST / HTTP/1.1\r\nHost: 127.0.0.1:").append(port);
         headers.forEach((name, value) -> head.append("\r\n" + name + ": " + value));
         head.append("\r\nContent-Length: ").append(body.length).append("\r\n\r\n");
@@ -73,7 +92,13 @@ record ApiRequest(String operation, JsonObject input) {
     /** The headers that say who asks. */
     static Map<String, String> signature(
             String method, URI uri, Map<String, String> headers, byte[] body) {
+        return signature(Service.ECS, method, uri, headers, body);
+    }
+
+    private static Map<String, String> signature(
+            Service service, String method, URI uri, Map<String, String> headers, byte[] body) {
+        String name = service.name().toLowerCase(Locale.ROOT);
         return SigV4Signer.sign(
-                method, uri, headers, body, KEY, SECRET, null, "us-east-1", "ecs", Instant.now());
+                method, uri, headers, body, KEY, SECRET, null, "us-east-1", name, Instant.now());
     }
 }

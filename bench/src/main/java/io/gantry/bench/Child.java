@@ -31,9 +31,14 @@ final class Child {
 
     /** The answer to a line. */
     String ask(String line) throws IOException {
-        in.write(line + '\n');
-        in.flush();
         var said = new StringBuilder();
+        try {
+            in.write(line + '\n');
+            in.flush();
+        } catch (IOException ended) {
+            // What it printed before it ended tells the cause.
+            said.append(ended.getMessage()).append('\n');
+        }
         for (String answer = out.readLine(); answer != null; answer = out.readLine()) {
             if (answer.startsWith(ANSWER)) {
                 return answer.substring(ANSWER.length());

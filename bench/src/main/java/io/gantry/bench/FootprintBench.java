@@ -35,6 +35,12 @@ final class FootprintBench implements Callable<Integer> {
             description = "that the node has to know in the end (default: ${DEFAULT-VALUE})")
     private int tasks = 100_000;
 
+    @Option(
+            names = "--engine",
+            paramLabel = "ENGINE",
+            description = "of the worker: docker or process (default: ${DEFAULT-VALUE})")
+    private String engine = "docker";
+
     private final List<Double> nodeServes = new ArrayList<>();
     private final List<Double> nodeIdle = new ArrayList<>();
     private final List<Double> nodeCache = new ArrayList<>();
@@ -54,7 +60,11 @@ final class FootprintBench implements Callable<Integer> {
             report.add("a node serves after", "ms", nodeServes, NODE_MILLIS);
             report.add("its memory, idle", "MiB", nodeIdle, NODE_MIB);
             report.add("of which the cache of its classes", "MiB", nodeCache, List.of());
-            report.add("a worker is connected after", "ms", workerServes, List.of(800.0));
+            report.add(
+                    "a " + engine + " worker is connected after",
+                    "ms",
+                    workerServes,
+                    List.of(800.0));
             report.add("its memory, idle", "MiB", workerIdle, List.of(90.0));
             addUncached(scratch, report);
             fill(node, report);
@@ -85,14 +95,14 @@ final class FootprintBench implements Callable<Integer> {
         node.api().ask(new ApiRequest("CreateCluster", new JsonObject()));
         began = System.nanoTime();
         Process worker = worker(scratch, node);
-        Scratch.await("a worker", () -> connected(node));
+        Scratch.await("a worker", () -> connected(node, worker));
         workerServes.add(Measured.millisSince(began));
         workerIdle.add(new Memory(worker).settled());
         worker.destroyForcibly().onExit().join();
         return node;
     }
 
-    private static Process worker(Scratch scratch, Node node) throws IOException {
+    private Process worker(Scratch scratch, Node node) throws IOException {
         Path settings = scratch.file("worker.yaml");
         Path data = Files.createDirectories(scratch.file("worker"));
         var text =
@@ -101,6 +111,7 @@ final class FootprintBench implements Callable<Integer> {
                         .put(
                                 "endpoints",
                                 new JsonArray().add("http://127.0.0.1:" + node.api().port()))
+                        .put("engine", engine)
                         .put("credentials-file", node.credentials().toString())
                         .put("metadata-port", String.valueOf(Scratch.freePorts(1)))
                         .put("introspection-port", "0")
@@ -109,7 +120,12 @@ final class FootprintBench implements Callable<Integer> {
         return scratch.program("worker", List.of(), "worker", settings);
     }
 
-    private static @Nullable Boolean connected(Node node) {
+    private @Nullable Boolean connected(Node node, Process worker) {
+        if (!worker.isAlive()) {
+            throw new Unprepared(
+                    "The worker has ended. Does the engine '%s' work here? --engine process needs none."
+                            .formatted(engine));
+        }
         try (var page =
                 URI.create("http://127.0.0.1:" + node.api().port() + "/status")
                         .toURL()

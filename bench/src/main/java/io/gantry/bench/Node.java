@@ -7,36 +7,47 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A control plane of a single node, in a process as its users start it. */
+/** A node of the control plane, in a process as its users start it. */
 final class Node {
-    private static final int PORTS = 3;
+    static final int PORTS = 3;
 
     private final Scratch scratch;
     private final String name;
     private final List<String> options;
     private final Path settings;
-    private final Api api = new Api(Scratch.freePorts(PORTS));
+    private final Api api;
     private final Path credentials;
     private Process process;
 
     /**
-     * Starts one, without waiting for it.
+     * Starts a control plane of a single node, without waiting for it.
      *
      * @param options for the JVM, beside those that nodes have anyway
      */
     Node(Scratch scratch, String name, List<String> options) throws IOException {
+        this(scratch, name, options, List.of(Scratch.freePorts(PORTS)), 0);
+    }
+
+    /** Starts the node at {@code index} of a group whose APIs are on {@code ports}. */
+    Node(Scratch scratch, String name, List<String> options, List<Integer> ports, int index)
+            throws IOException {
+        this.api = new Api(ports.get(index));
         this.scratch = scratch;
         this.name = name;
         this.options = options;
         Path data = scratch.file(name);
         credentials = Api.writeKey(data);
-        var peers = new JsonArray().add("n1=127.0.0.1:" + api.port());
+        var peers = new JsonArray();
+        for (int i = 0; i < ports.size(); i++) {
+            peers.add("n" + (i + 1) + "=127.0.0.1:" + ports.get(i));
+        }
         // What is JSON is YAML.
         settings =
                 Files.writeString(
                         scratch.file(name + ".yaml"),
                         new JsonObject()
                                 .put("data-dir", data.toString())
+                                .put("node-id", "n" + (index + 1))
                                 .put("peers", peers)
                                 .encode());
         process = start();

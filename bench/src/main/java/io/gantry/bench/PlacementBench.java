@@ -57,7 +57,7 @@ final class PlacementBench implements Callable<Integer> {
                     place(scratch, machines, whole, alone);
                 }
             }
-            report.add("tasks on %,d machines".formatted(machines), "1/s", whole, alone);
+            report.add("tasks on %,d in-process agents".formatted(machines), "1/s", whole, alone);
         }
         compareFleets(report);
         report.end();

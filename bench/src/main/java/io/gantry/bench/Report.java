@@ -51,6 +51,15 @@ final class Report {
         System.out.printf(ROW, "", "", "Gantry", "peer", "ratio", "Gantry's runs");
     }
 
+    /** Figures that no peer has a counterpart of. */
+    void measure(String what, Contender gantry) throws Exception {
+        List<Contender.Run> ours = new ArrayList<>();
+        for (int i = 0; i < runs; i++) {
+            ours.add(gantry.run());
+        }
+        addRuns(what, ours, List.of());
+    }
+
     /** Lets both work in turns, so that whatever else the machine does hits both. */
     void compare(String what, Contender gantry, Contender peer) throws Exception {
         List<Contender.Run> ours = new ArrayList<>();
@@ -59,6 +68,10 @@ final class Report {
             ours.add(gantry.run());
             theirs.add(peer.run());
         }
+        addRuns(what, ours, theirs);
+    }
+
+    private void addRuns(String what, List<Contender.Run> ours, List<Contender.Run> theirs) {
         add(what, "1/s", ours, theirs, run -> run.measured().perSecond());
         add(what, "p50 ms", ours, theirs, run -> run.measured().p50Millis());
         add(what, "p99 ms", ours, theirs, run -> run.measured().p99Millis());

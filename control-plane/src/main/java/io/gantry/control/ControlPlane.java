@@ -41,6 +41,7 @@ import io.gantry.control.metrics.Metrics;
 import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorDownload;
+import io.gantry.control.operator.SensitiveCall;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.agent.AcsEndpoint;
 import io.gantry.control.services.ecs.agent.Sessions;
@@ -66,6 +67,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -220,7 +222,7 @@ public final class ControlPlane implements AutoCloseable {
         Map<String, OperatorCall> operatorCalls =
                 operatorCalls(raft, peerClient, commands, ids, random);
         operatorCalls.putAll(new FaultCalls(raft, commands, apis, random).byName());
-        operatorCalls.put(KeyPeers.CALL, peerCalls.restrictCall(keys));
+        operatorCalls.put(KeyPeers.CALL, new SensitiveCall(peerCalls.restrictCall(keys), Set.of()));
         Map<String, HttpServer.Upgrade> upgrades = new HashMap<>(streams.upgrades());
         upgrades.putAll(channels.upgrades());
         upgrades.put(

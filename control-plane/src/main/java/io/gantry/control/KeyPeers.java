@@ -20,7 +20,6 @@ import tools.jackson.databind.node.ObjectNode;
 final class KeyPeers implements Keyring.Peers {
     static final String CALL = "exchange-encryption-keys";
 
-    /** Audit records hide the member of this name. */
     private static final String KEYS = "encryptionKeys";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);

@@ -92,7 +92,9 @@ final class AuditCommand implements Callable<Integer> {
 
     private void print(String line) {
         System.out.println(
-                json ? line : text(JsonMapper.shared().readTree(line), ZoneId.systemDefault()));
+                json
+                        ? TerminalText.lines(line)
+                        : text(JsonMapper.shared().readTree(line), ZoneId.systemDefault()));
     }
 
     /** When, who, from where, what, how it went. */
@@ -102,15 +104,16 @@ final class AuditCommand implements Callable<Integer> {
         String parameters = call.path("requestParameters").toString();
         String error = call.path("errorCode").asString("");
         String message = call.path("errorMessage").asString("");
-        return "%s  %s  %s  %s %s%s"
-                .formatted(
-                        Times.at(Instant.parse(call.path("eventTime").asString()), zone),
-                        arn.substring(arn.lastIndexOf(':') + 1),
-                        call.path("sourceIPAddress").asString(""),
-                        call.path("eventName").asString(""),
-                        parameters.length() > LONGEST_PARAMETERS
-                                ? parameters.substring(0, LONGEST_PARAMETERS) + "..."
-                                : parameters,
-                        error.isEmpty() ? "" : " - refused: " + error + ": " + message);
+        return TerminalText.line(
+                "%s  %s  %s  %s %s%s"
+                        .formatted(
+                                Times.at(Instant.parse(call.path("eventTime").asString()), zone),
+                                arn.substring(arn.lastIndexOf(':') + 1),
+                                call.path("sourceIPAddress").asString(""),
+                                call.path("eventName").asString(""),
+                                parameters.length() > LONGEST_PARAMETERS
+                                        ? parameters.substring(0, LONGEST_PARAMETERS) + "..."
+                                        : parameters,
+                                error.isEmpty() ? "" : " - refused: " + error + ": " + message));
     }
 }

@@ -94,7 +94,7 @@ final class DrainCommand implements Callable<Integer> {
                         .put("pace", pace));
         System.out.printf(
                 "%s is DRAINING%s%s.%n",
-                StatusReport.name(worker),
+                TerminalText.line(StatusReport.name(worker)),
                 pace.isEmpty() ? "" : " at a pace of " + pace,
                 deadline.isEmpty() ? "" : "; its tasks are stopped in " + deadline);
     }
@@ -116,7 +116,7 @@ final class DrainCommand implements Callable<Integer> {
                                     failure.reason(),
                                     failure.detail() == null ? "" : ": " + failure.detail()));
         }
-        System.out.printf("%s is %s.%n", StatusReport.name(worker), status);
+        System.out.printf("%s is %s.%n", TerminalText.line(StatusReport.name(worker)), status);
     }
 
     private int await(ClusterReader reader, ContainerInstance worker) {

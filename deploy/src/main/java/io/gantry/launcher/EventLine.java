@@ -27,7 +27,8 @@ final class EventLine {
     }
 
     private static String line(String time, String kind, String subject, String what) {
-        return String.format(Locale.ROOT, "%s  %-10s  %-32s  %s", time, kind, subject, what);
+        return TerminalText.line(
+                String.format(Locale.ROOT, "%s  %-10s  %-32s  %s", time, kind, subject, what));
     }
 
     private static String text(JsonNode object, String member) {

@@ -107,6 +107,9 @@ final class EventsCommand implements Callable<Integer> {
             return;
         }
         JsonNode event = JsonMapper.shared().readTree(item.data());
-        System.out.println(json ? item.data() : EventLine.of(event, ZoneId.systemDefault()));
+        System.out.println(
+                json
+                        ? TerminalText.lines(item.data())
+                        : EventLine.of(event, ZoneId.systemDefault()));
     }
 }

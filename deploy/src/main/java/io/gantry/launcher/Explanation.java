@@ -3,6 +3,7 @@ package io.gantry.launcher;
 import io.gantry.bench.Unprepared;
 import io.gantry.common.config.SettingsException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 
 /** What is said of a command that failed. */
 final class Explanation {
@@ -13,13 +14,18 @@ final class Explanation {
     /** Prints it, and tells the exit code. */
     static int give(Exception failure, PrintWriter err) {
         switch (failure) {
-            case Failure known -> err.println(known.getMessage());
+            case Failure known -> err.println(TerminalText.lines(known.getMessage()));
             case Unprepared missing -> err.println(missing.getMessage());
-            case ApiClient.RefusedException refused -> err.println(refused.getMessage());
-            case SettingsException settings -> settings.problems().forEach(err::println);
+            case ApiClient.RefusedException refused ->
+                    err.println(TerminalText.line(refused.getMessage()));
+            case SettingsException settings ->
+                    settings.problems()
+                            .forEach(problem -> err.println(TerminalText.lines(problem)));
             default -> {
                 err.println("This should not have happened:");
-                failure.printStackTrace(err);
+                var trace = new StringWriter();
+                failure.printStackTrace(new PrintWriter(trace));
+                err.print(TerminalText.lines(trace.toString()));
             }
         }
         err.flush();

@@ -118,12 +118,20 @@ final class ForecastOptions {
                             new Programs(pull, start, healthy, Set.copyOf(missing)),
                             incidents());
             Consumer<String> diary = json ? System.err::println : System.out::println;
-            Report report = new Forecast(state, question, trace ? diary : line -> {}).run();
+            Report report =
+                    new Forecast(
+                                    state,
+                                    question,
+                                    trace
+                                            ? line -> diary.accept(TerminalText.line(line))
+                                            : line -> {})
+                            .run();
             System.out.print(
                     json
-                            ? JsonMapper.shared()
-                                            .writerWithDefaultPrettyPrinter()
-                                            .writeValueAsString(report)
+                            ? TerminalText.lines(
+                                            JsonMapper.shared()
+                                                    .writerWithDefaultPrettyPrinter()
+                                                    .writeValueAsString(report))
                                     + System.lineSeparator()
                             : ForecastText.of(report));
             return report.whole() ? 0 : NOT_WHOLE;

@@ -38,7 +38,7 @@ final class ForecastText {
     }
 
     private void line(String line) {
-        text.append(line).append(System.lineSeparator());
+        text.append(TerminalText.line(line)).append(System.lineSeparator());
     }
 
     private void add(Happened incident) {

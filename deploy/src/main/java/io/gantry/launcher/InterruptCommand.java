@@ -12,8 +12,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 @Command(
         name = "interrupt",
         description = {
-            "Take back the capacity of a worker as if it were spot capacity: it is set to DRAINING,",
-            "and what still runs on it when the notice is over is stopped (SpotInterruption).",
+            "Take back the capacity of a worker as if it were spot capacity: it is set to DRAINING.",
+            "What still runs on it when the notice is over is stopped (SpotInterruption).",
             "'gantry drain WORKER --undo' calls it off."
         })
 final class InterruptCommand implements Callable<Integer> {
@@ -44,7 +44,7 @@ final class InterruptCommand implements Callable<Integer> {
                                 .put("noticeSeconds", noticeSeconds));
         System.out.printf(
                 "%s is DRAINING; its tasks are stopped in %d s.%n",
-                StatusReport.name(worker), noticeSeconds);
+                TerminalText.line(StatusReport.name(worker)), noticeSeconds);
         return 0;
     }
 }

@@ -1,5 +1,6 @@
 package io.gantry.launcher;
 
+import io.gantry.common.disk.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ record Layout(Path home) {
         for (String directory : List.of("conf", "data", "logs", "run")) {
             Path path = home.resolve(directory);
             try {
-                Files.createDirectories(path);
+                PrivateDirectory.ensure(path);
             } catch (IOException refused) {
                 throw unwritable(path, refused);
             }

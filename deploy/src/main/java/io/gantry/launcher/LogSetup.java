@@ -3,12 +3,12 @@ package io.gantry.launcher;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
@@ -27,7 +27,7 @@ import ch.qos.logback.core.util.FileSize;
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_TOP_PRIORITY)
 public final class LogSetup extends ContextAwareBase implements Configurator {
     private static final String PATTERN =
-            "%d{\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\"} %-5level %logger{0} %msg %kvp%n";
+            "%d{\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\"} %-5level %logger{0} %msg %kvp";
     private static final FileSize FILE_SIZE = FileSize.valueOf("16MB");
     private static final int OLD_FILES = 3;
 
@@ -58,7 +58,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return started("console", new ConsoleAppender<>());
     }
 
-    private OutputStreamAppender<ILoggingEvent> rolling(String file) {
+    OutputStreamAppender<ILoggingEvent> rolling(String file) {
         var appender = new RollingFileAppender<ILoggingEvent>();
         appender.setFile(file);
         var files = new FixedWindowRollingPolicy();
@@ -79,9 +79,12 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     private OutputStreamAppender<ILoggingEvent> started(
             String name, OutputStreamAppender<ILoggingEvent> appender) {
-        var encoder = new PatternLayoutEncoder();
+        var layout = new EscapingLayout(PATTERN);
+        layout.setContext(context);
+        layout.start();
+        var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
         encoder.setContext(context);
-        encoder.setPattern(PATTERN);
+        encoder.setLayout(layout);
         encoder.start();
         appender.setName(name);
         appender.setContext(context);

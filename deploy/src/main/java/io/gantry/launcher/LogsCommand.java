@@ -108,6 +108,6 @@ final class LogsCommand implements Callable<Integer> {
 
     private static void print(Member member, List<Member> all, List<String> lines) {
         String prefix = all.size() == 1 ? "" : member.name() + "  ";
-        lines.forEach(line -> System.out.println(prefix + line));
+        lines.forEach(line -> System.out.println(TerminalText.output(prefix + line)));
     }
 }

@@ -57,7 +57,9 @@ final class PlanCommand implements Runnable {
             for (JsonNode event : step.path("events")) {
                 text.append(
                         "%4d s  %s%n"
-                                .formatted(step.path("afterSeconds").asLong(), event.asString()));
+                                .formatted(
+                                        step.path("afterSeconds").asLong(),
+                                        TerminalText.line(event.asString())));
             }
         }
         if (!answer.path("settled").asBoolean()) {

@@ -13,7 +13,7 @@ final class Progress {
     }
 
     void done(String line) {
-        out.printf(Locale.ROOT, "%6.1f s  %s%n", seconds(), line);
+        out.printf(Locale.ROOT, "%6.1f s  %s%n", seconds(), TerminalText.line(line));
         out.flush();
     }
 

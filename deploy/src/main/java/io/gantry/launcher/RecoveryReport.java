@@ -30,7 +30,7 @@ final class RecoveryReport {
         out.printf(
                 "  last entry     term %d, index %d (highest term seen: %d)%n",
                 found.lastTerm(), found.lastIndex(), found.term());
-        out.printf("  last command   %s%n", found.latest());
+        out.printf("  last command   %s%n", TerminalText.line(found.latest()));
         out.printf(
                 "  snapshot       %s%n",
                 found.snapshotIndex() < 0 ? "none" : "up to index " + found.snapshotIndex());

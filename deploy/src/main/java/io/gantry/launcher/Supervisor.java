@@ -1,5 +1,6 @@
 package io.gantry.launcher;
 
+import io.gantry.common.disk.PrivateDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -111,7 +112,7 @@ final class Supervisor {
         environment.keySet().removeAll(OWN_SETTINGS);
         environment.put("GANTRY_CLOCK_OFFSET_FILE", layout.clockOffset(member).toString());
         try {
-            Files.createDirectories(layout.data(member));
+            PrivateDirectory.ensure(layout.data(member));
             Process process = builder.start();
             ProcessId id = ProcessId.of(process.pid());
             if (id == null) {

@@ -12,7 +12,7 @@ final class Table {
 
     Table(String... headings) {
         columns = headings.length;
-        rows.add(headings);
+        row((Object[]) headings);
     }
 
     Table row(Object... cells) {
@@ -21,7 +21,7 @@ final class Table {
         }
         String[] texts = new String[columns];
         for (int i = 0; i < columns; i++) {
-            texts[i] = String.valueOf(cells[i]);
+            texts[i] = TerminalText.line(cells[i]);
         }
         rows.add(texts);
         return this;

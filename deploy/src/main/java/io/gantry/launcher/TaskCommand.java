@@ -56,15 +56,15 @@ final class TaskCommand implements Callable<Integer> {
                 .formatted(
                         task.taskArn(),
                         StatusReport.shortName(task.taskDefinitionArn()),
-                        task.group(),
-                        task.lastStatus(),
+                        TerminalText.line(task.group()),
+                        TerminalText.line(task.lastStatus()),
                         task.desiredStatus(),
                         task.healthStatusAsString(),
-                        worker,
+                        TerminalText.line(worker),
                         StatusReport.shortName(task.containerInstanceArn()),
                         String.valueOf(task.connectivityAsString()).toLowerCase(Locale.ROOT),
-                        task.cpu(),
-                        task.memory());
+                        TerminalText.line(task.cpu()),
+                        TerminalText.line(task.memory()));
     }
 
     private static List<ServiceEvent> events(ClusterReader reader, String cluster, Task task) {

@@ -8,6 +8,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -151,7 +152,7 @@ final class TaskLogs {
                     try {
                         copy(task, container, prefix);
                     } catch (Failure | ApiClient.RefusedException failure) {
-                        System.err.println(prefix + failure.getMessage());
+                        System.err.println(TerminalText.line(prefix + failure.getMessage()));
                         failed = true;
                     }
                 };
@@ -165,12 +166,14 @@ final class TaskLogs {
     /** Reads from the worker or, if that delivers nothing and fails, from CloudWatch Logs. */
     private void copy(Task task, Container container, String prefix) {
         var received = new AtomicBoolean();
+        boolean terminal = Terminal.showsOutput();
         OpenStream.Sink direct =
                 (channel, bytes) -> {
                     received.set(true);
-                    put(channel, bytes);
+                    put(channel, terminal ? escaped(bytes) : bytes);
                 };
-        OpenStream.Sink sink = prefix.isEmpty() ? direct : new Lines(prefix, direct);
+        // Escaping needs whole lines: a chunk may end within a character or a sequence.
+        OpenStream.Sink sink = prefix.isEmpty() && !terminal ? direct : new Lines(prefix, direct);
         try {
             if (open(task.taskArn(), container.name(), sink).awaitEnd()
                     instanceof StreamControl.Failure failure) {
@@ -206,6 +209,11 @@ final class TaskLogs {
     }
 
     /** Of several containers whole lines arrive, which do not get mixed up. */
+    private static byte[] escaped(byte[] lines) {
+        return TerminalText.output(new String(lines, StandardCharsets.UTF_8))
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
     private synchronized void put(Channel channel, byte[] bytes) throws IOException {
         try {
             (channel == Channel.STDERR ? err : out).write(bytes);

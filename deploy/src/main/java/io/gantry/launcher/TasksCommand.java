@@ -92,7 +92,7 @@ final class TasksCommand implements Callable<Integer> {
         found.sort(Comparator.comparing(Task::createdAt));
         if (json) {
             var reply = DescribeTasksResponse.builder().tasks(found).build();
-            System.out.println(json(reply));
+            System.out.println(TerminalText.lines(json(reply)));
         } else if (found.isEmpty()) {
             System.err.println("There are no such tasks.");
         } else {

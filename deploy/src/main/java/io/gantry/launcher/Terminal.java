@@ -5,6 +5,8 @@ import java.lang.ProcessBuilder.Redirect;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,17 @@ final class Terminal {
     interface Restore extends AutoCloseable {
         @Override
         void close();
+    }
+
+    /** Whether the standard output is one. */
+    static boolean showsOutput() {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/self/fd/1"))
+                    .toString()
+                    .matches("/dev/(pts/|tty|console).*");
+        } catch (IOException closed) {
+            return false;
+        }
     }
 
     /** Whether both input and output are one. */

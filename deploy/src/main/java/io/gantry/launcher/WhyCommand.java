@@ -39,7 +39,8 @@ final class WhyCommand implements Callable<Integer> {
                                         .objectNode()
                                         .put("cluster", remote.cluster())
                                         .put("subject", subject));
-        answer.path("lines").forEach(line -> System.out.println(line.asString()));
+        answer.path("lines")
+                .forEach(line -> System.out.println(TerminalText.line(line.asString())));
         if (answer.has("workers")) {
             System.out.println();
             System.out.print(table(answer, WorkerNames.of(plane.reader(), remote.cluster())));

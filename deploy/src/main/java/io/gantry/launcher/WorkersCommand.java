@@ -29,7 +29,7 @@ final class WorkersCommand implements Callable<Integer> {
                             .build();
             byte[] text =
                     Json.TEXT.write(reply, Structure.of(DescribeContainerInstancesResponse.class));
-            System.out.println(new String(text, StandardCharsets.UTF_8));
+            System.out.println(TerminalText.lines(new String(text, StandardCharsets.UTF_8)));
         } else if (workers.isEmpty()) {
             System.err.println("There are no workers in this cluster.");
         } else {
@@ -40,7 +40,8 @@ final class WorkersCommand implements Callable<Integer> {
                             worker ->
                                     System.out.printf(
                                             "%s: %s%n",
-                                            StatusReport.name(worker), worker.statusReason()));
+                                            TerminalText.line(StatusReport.name(worker)),
+                                            TerminalText.line(worker.statusReason())));
         }
         return 0;
     }

@@ -2,6 +2,8 @@ package io.gantry.worker;
 
 import io.gantry.common.acs.AcsMessage.GantryLeaseMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
+import io.gantry.common.disk.DirectoryCheck;
+import io.gantry.common.disk.DiskException;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.AgentEvent;
@@ -19,6 +21,7 @@ import io.gantry.worker.fence.Fence;
 import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.fence.Guard;
 import io.gantry.worker.journal.Journal;
+import io.gantry.worker.journal.JournalException;
 import io.gantry.worker.logs.AwsLogsRuntime;
 import io.gantry.worker.logs.LogCredentials;
 import io.gantry.worker.logs.LogsClient;
@@ -91,6 +94,11 @@ public final class WorkerAgent implements AutoCloseable {
 
     private WorkerAgent(WorkerConfig config) {
         this.config = config;
+        try {
+            DirectoryCheck.check(config.dataDirectory(), 0, "");
+        } catch (DiskException unusable) {
+            throw new JournalException(String.valueOf(unusable.getMessage()), unusable);
+        }
         journal =
                 Journal.open(
                         config.dataDirectory().resolve("journal"),

@@ -7,9 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,14 +42,10 @@ public final class DirectoryCheck {
                             .formatted(directory));
         }
         try {
-            Files.createDirectories(
-                    directory,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+            checkMode(directory);
         } catch (IOException refused) {
             throw cannotWrite(directory, refused);
         }
-        checkMode(directory);
         checkSpace(directory, neededBytes, setting);
         try {
             checkOwner(directory, probe(directory));
@@ -124,23 +118,16 @@ public final class DirectoryCheck {
         sync(directory);
     }
 
-    /**
-     * Whoever may write here could put other files in place of the log and of the keys. Not
-     * refused: empty volumes of container platforms, and small disks in memory, are made like that.
-     */
-    private static void checkMode(Path directory) throws DiskException {
-        Set<PosixFilePermission> mode;
-        try {
-            mode = Files.getPosixFilePermissions(directory);
-        } catch (IOException refused) {
-            throw cannotWrite(directory, refused);
-        }
-        if (mode.contains(PosixFilePermission.OTHERS_WRITE)) {
+    /** Not refused: volumes of container platforms belong to another user and are open to all. */
+    private static void checkMode(Path directory) throws IOException {
+        if (!PrivateDirectory.ensure(directory)) {
             log.atWarn()
                     .addKeyValue("directory", directory)
-                    .addKeyValue("mode", PosixFilePermissions.toString(mode))
+                    .addKeyValue(
+                            "mode",
+                            PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
                     .log(
-                            "every user of this machine may write to the data directory; chmod o-w it");
+                            "other users have access to the data directory, which holds secrets; give this process a directory of its own with mode 0700");
         }
     }
 

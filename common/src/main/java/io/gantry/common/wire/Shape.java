@@ -155,6 +155,7 @@ public sealed interface Shape {
         private final SerializedString jsonName;
         private final Shape shape;
         private final boolean hasDefault;
+        private volatile @Nullable Boolean sensitive;
 
         private Member(
                 Structure owner,
@@ -187,6 +188,16 @@ public sealed interface Shape {
         public List<String> knownValues() {
             String key = field.memberName().toLowerCase(Locale.ROOT);
             return owner.enumValues().getOrDefault(key, List.of());
+        }
+
+        /** Whether the model marks it as sensitive: its value belongs in no log or message. */
+        public boolean isSensitive() {
+            Boolean known = sensitive;
+            if (known == null) {
+                known = SensitiveTrait.isOn(owner, field);
+                sensitive = known;
+            }
+            return known;
         }
 
         /** Whether the model demands it. */

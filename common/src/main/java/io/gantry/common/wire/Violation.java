@@ -8,8 +8,10 @@ import org.jspecify.annotations.Nullable;
  * @param path where, as in {@code tags.1.member.key}
  * @param value what was found there; null if nothing
  * @param constraint what should have been, in the words of AWS
+ * @param sensitive whether the value must not be quoted
  */
-public record Violation(Rule rule, String path, @Nullable Object value, String constraint) {
+public record Violation(
+        Rule rule, String path, @Nullable Object value, String constraint, boolean sensitive) {
     private static final int LONGEST_ECHO = 256;
 
     /** What kind of rule a value breaks. */
@@ -24,8 +26,8 @@ public record Violation(Rule rule, String path, @Nullable Object value, String c
     /** The sentence that AWS has for it. */
     public String text() {
         return "Value "
-                + (value == null ? "null" : "'" + echo(value.toString()) + "'")
-                + " at '"
+                + (value == null ? "null " : sensitive ? "" : "'" + echo(value.toString()) + "' ")
+                + "at '"
                 + path
                 + "' failed to satisfy constraint: "
                 + constraint;

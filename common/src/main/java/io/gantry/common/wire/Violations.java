@@ -40,6 +40,11 @@ public final class Violations {
 
     /** Where a value is; spelt out only for complaints. */
     private record Path(@Nullable Path parent, Object step) {
+        boolean isSensitive() {
+            return (step instanceof Member member && member.isSensitive())
+                    || (parent != null && parent.isSensitive());
+        }
+
         @Override
         public String toString() {
             String text =
@@ -152,7 +157,7 @@ public final class Violations {
 
     private void add(Rule rule, @Nullable Object value, Path at, String constraint) {
         if (found.size() < ENOUGH) {
-            found.add(new Violation(rule, at.toString(), value, constraint));
+            found.add(new Violation(rule, at.toString(), value, constraint, at.isSensitive()));
         }
     }
 }

@@ -41,6 +41,21 @@ class DirectoryCheckTest {
     }
 
     @Test
+    void anExistingDirectoryBecomesPrivate() throws Exception {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        DirectoryCheck.check(directory, 0, "");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
+                .isEqualTo("rwx------");
+    }
+
+    @Test
+    void aSharedDirectoryKeepsItsMode() throws Exception {
+        Files.setAttribute(directory, "unix:mode", Integer.parseInt("1777", 8));
+        DirectoryCheck.check(directory, 0, "");
+        assertThat(Files.getPosixFilePermissions(directory)).hasSize(9);
+    }
+
+    @Test
     void tooLittleSpaceIsToldWithTheSetting() {
         assertRefused(directory, Long.MAX_VALUE)
                 .hasMessageContaining("MiB left")

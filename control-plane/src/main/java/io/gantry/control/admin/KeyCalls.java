@@ -9,8 +9,10 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorRefused;
+import io.gantry.control.operator.SensitiveCall;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -27,7 +29,12 @@ public record KeyCalls(Replica replica, CommandLog commands, RandomGenerator ran
 
     public Map<String, OperatorCall> byName() {
         return Map.of(
-                "create-key", this::create, "list-keys", this::list, "delete-key", this::delete);
+                "create-key",
+                new SensitiveCall(this::create, Set.of("id", "account")),
+                "list-keys",
+                this::list,
+                "delete-key",
+                this::delete);
     }
 
     private JsonNode create(JsonNode request) {

@@ -140,8 +140,31 @@ public final class OperatorApi {
     private HttpReply answer(HttpRequest request, Function<Identity, HttpReply> whenAllowed) {
         var asker = new AtomicReference<Identity>();
         HttpReply reply = answer(request, asker, whenAllowed);
-        observer.answered(name(request), request, asker.get(), reply);
+        observe(request, asker.get(), reply);
         return reply;
+    }
+
+    private void observe(HttpRequest request, @Nullable Identity caller, HttpReply reply) {
+        String name = name(request);
+        if (!(calls.get(name) instanceof SensitiveCall call)) {
+            observer.answered(name, request, caller, reply);
+            return;
+        }
+        byte[] body = caller == null ? new byte[0] : call.redact(request.body());
+        observer.answered(
+                name,
+                new HttpRequest(
+                        "POST",
+                        request.path(),
+                        request.query(),
+                        request::header,
+                        body,
+                        request.remote()),
+                caller,
+                reply.status() == 200
+                        ? new HttpReply(
+                                200, "application/json", Map.of(), call.redact(reply.body()))
+                        : reply);
     }
 
     private HttpReply answer(

@@ -14,10 +14,14 @@ import io.gantry.control.kernel.log.LocalLog;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.operator.OperatorRefused;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -79,6 +83,22 @@ class KeyCallsTest {
         assertThatThrownBy(() -> call("delete-key", "id", "AKIAROOT"))
                 .isInstanceOf(OperatorRefused.class)
                 .hasMessageContaining("root key");
+    }
+
+    @Test
+    void theAuditLogLearnsTheIdOfANewKeyButNotItsSecret() {
+        var observed = new StringBuilder();
+        var api =
+                new OperatorApi(
+                        Authentication.none(),
+                        calls.byName(),
+                        Map.of(),
+                        (_, _, _, reply) ->
+                                observed.append(new String(reply.body(), StandardCharsets.UTF_8)));
+        var request = new HttpRequest("POST", "/gantry/create-key", null, _ -> null, new byte[0]);
+        JsonNode key = JsonMapper.shared().readTree(api.reply(request).body());
+        assertThat(secret(key)).hasSize(40);
+        assertThat(observed).contains(key.path("id").asString()).doesNotContain(secret(key));
     }
 
     @Test

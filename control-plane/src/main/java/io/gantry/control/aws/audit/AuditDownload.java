@@ -66,7 +66,7 @@ final class AuditDownload implements OperatorDownload {
             try (BufferedReader lines = lines(file)) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                     if (isWanted(line, since, name)) {
-                        pieces.write(line.getBytes(StandardCharsets.UTF_8));
+                        pieces.write(redacted(line).getBytes(StandardCharsets.UTF_8));
                         pieces.write('\n');
                     }
                 }
@@ -75,6 +75,15 @@ final class AuditDownload implements OperatorDownload {
             }
         }
         pieces.flush();
+    }
+
+    /** Files of feature level 1 hold the secrets of created access keys. */
+    private static String redacted(String line) {
+        if (!line.contains("\"create-key\"")) {
+            return line;
+        }
+        JsonNode call = JsonMapper.shared().readTree(line);
+        return Redaction.hide(call.path("responseElements"), "secret") ? call.toString() : line;
     }
 
     /** Bytes that are no text, as after a crash, spoil their own line only. */

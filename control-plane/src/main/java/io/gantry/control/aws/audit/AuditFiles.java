@@ -1,5 +1,6 @@
 package io.gantry.control.aws.audit;
 
+import io.gantry.common.disk.PrivateDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -35,7 +36,7 @@ final class AuditFiles {
         LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
         if (out == null || !today.equals(day)) {
             close();
-            Files.createDirectories(directory);
+            PrivateDirectory.ensure(directory);
             removeOld(today);
             out = open(directory.resolve(today + SUFFIX));
             day = today;

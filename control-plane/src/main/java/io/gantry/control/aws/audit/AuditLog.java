@@ -6,6 +6,7 @@ import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.Json;
+import io.gantry.common.wire.Shape;
 import io.gantry.control.aws.audit.Audited.Problem;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.operator.OperatorDownload;
@@ -145,7 +146,9 @@ public final class AuditLog implements AutoCloseable {
         try (JsonGenerator out = FACTORY.createGenerator(Json.ISO_TIMES, bytes)) {
             Json.write(out, value);
         }
-        return json(bytes.toByteArray());
+        JsonNode json = JsonMapper.shared().readTree(bytes.toByteArray());
+        Redaction.apply(Shape.Structure.of(value.getClass()), json);
+        return json;
     }
 
     private static @Nullable JsonNode json(byte[] text) {

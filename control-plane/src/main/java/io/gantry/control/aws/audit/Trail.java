@@ -6,10 +6,8 @@ import io.gantry.common.wire.Identity;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -22,18 +20,6 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class Trail {
     private static final String VERSION = "1.09";
-    private static final String HIDDEN = "HIDDEN_DUE_TO_SECURITY_REASONS";
-    private static final String ENVIRONMENT = "environment";
-    private static final Set<String> SECRETS =
-            Set.of(
-                    "tokenValue",
-                    "secretAccessKey",
-                    "sessionToken",
-                    "SecretString",
-                    "SecretBinary",
-                    "encryptionKeys");
-    private static final Set<String> SECRET_STORES =
-            Set.of("ssm.amazonaws.com", "secretsmanager.amazonaws.com");
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private Trail() {}
@@ -53,17 +39,11 @@ final class Trail {
         if (call.problem() != null) {
             line.put("errorCode", call.problem().code());
             // A parser's message may quote the request.
-            boolean quotes =
-                    SECRET_STORES.contains(call.source())
-                            && call.problem().code().equals("SerializationException");
-            line.put("errorMessage", quotes ? HIDDEN : call.problem().message());
+            boolean quotes = call.problem().code().equals("SerializationException");
+            line.put("errorMessage", quotes ? Redaction.HIDDEN : call.problem().message());
         }
-        JsonNode request = hidden(call.request().get());
-        if (call.name().equals("PutParameter") && request instanceof ObjectNode parameter) {
-            parameter.put("Value", HIDDEN);
-        }
-        line.set("requestParameters", request);
-        line.set("responseElements", hidden(call.response().get()));
+        line.set("requestParameters", call.request().get());
+        line.set("responseElements", call.response().get());
         line.put("requestID", call.requestId());
         line.put("eventID", id.toString());
         line.put("readOnly", false);
@@ -97,27 +77,5 @@ final class Trail {
         issuer.put("accountId", role.account());
         issuer.put("userName", arn == null ? "" : arn.resourceName());
         return identity;
-    }
-
-    /** Puts words in the place of what only the containers and the caller may know. */
-    private static JsonNode hidden(@Nullable JsonNode value) {
-        if (value == null) {
-            return JSON.nullNode();
-        }
-        for (String name : value.propertyNames()) {
-            if (SECRETS.contains(name)) {
-                ((ObjectNode) value).put(name, HIDDEN);
-            } else if (name.equals(ENVIRONMENT)) {
-                value.path(name).forEach(Trail::hideValue);
-            }
-        }
-        value.forEach(Trail::hidden);
-        return value;
-    }
-
-    private static void hideValue(JsonNode variable) {
-        if (variable instanceof ObjectNode pair && pair.has("value")) {
-            pair.put("value", HIDDEN);
-        }
     }
 }

@@ -1,0 +1,74 @@
+package io.gantry.control.aws.audit;
+
+import io.gantry.common.wire.Shape;
+import io.gantry.control.operator.SensitiveCall;
+import java.util.List;
+import java.util.Map;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.ContainerOverride;
+import software.amazon.awssdk.services.ecs.model.DockerVolumeConfiguration;
+import software.amazon.awssdk.services.ecs.model.FirelensConfiguration;
+import software.amazon.awssdk.services.ecs.model.LogConfiguration;
+import software.amazon.awssdk.services.ssm.model.ResumeSessionResponse;
+import software.amazon.awssdk.services.ssm.model.StartSessionResponse;
+import software.amazon.awssdk.services.sts.model.Credentials;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Replaces secrets in the JSON of model objects. */
+final class Redaction {
+    static final String HIDDEN = SensitiveCall.HIDDEN;
+
+    /** Members that carry secrets whatever the model says. Names of variables and options stay. */
+    private static final Map<Class<?>, String> BY_TYPE =
+            Map.of(
+                    Credentials.class, "SessionToken",
+                    StartSessionResponse.class, "TokenValue",
+                    ResumeSessionResponse.class, "TokenValue",
+                    ContainerDefinition.class, "environment",
+                    ContainerOverride.class, "environment",
+                    LogConfiguration.class, "options",
+                    FirelensConfiguration.class, "options",
+                    DockerVolumeConfiguration.class, "driverOpts");
+
+    private Redaction() {}
+
+    /** Changes {@code json}, which has the given shape, in place. */
+    static void apply(Shape shape, JsonNode json) {
+        switch (shape) {
+            case Shape.Scalar _ -> {}
+            case Shape.ListOf list -> json.forEach(each -> apply(list.element(), each));
+            case Shape.MapOf map -> json.forEach(each -> apply(map.value(), each));
+            case Shape.Structure structure -> {
+                if (json instanceof ObjectNode object) {
+                    structure.members().values().stream()
+                            .filter(member -> object.has(member.name()))
+                            .forEach(member -> apply(member, object));
+                }
+            }
+        }
+    }
+
+    private static void apply(Shape.Member member, ObjectNode owner) {
+        JsonNode value = owner.path(member.name());
+        boolean byType = member.name().equals(BY_TYPE.get(member.owner().type()));
+        if (!byType && !member.isSensitive()) {
+            apply(member.shape(), value);
+        } else if (byType && value instanceof ObjectNode options) {
+            List.copyOf(options.propertyNames()).forEach(name -> options.put(name, HIDDEN));
+        } else if (byType && value.isArray()) {
+            value.forEach(variable -> hide(variable, "value"));
+        } else {
+            owner.put(member.name(), HIDDEN);
+        }
+    }
+
+    /** Returns whether the object has that member. */
+    static boolean hide(JsonNode json, String member) {
+        if (json instanceof ObjectNode object && object.has(member)) {
+            object.put(member, HIDDEN);
+            return true;
+        }
+        return false;
+    }
+}
