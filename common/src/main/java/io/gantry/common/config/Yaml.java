@@ -63,7 +63,12 @@ public final class Yaml {
     }
 
     private @Nullable Object document(String text) throws MalformedTextException {
-        var settings = LoadSettings.builder().setSchema(new FailsafeSchema()).build();
+        // One buffer for the whole text: the library fails on a surrogate pair at a buffer's end.
+        var settings =
+                LoadSettings.builder()
+                        .setSchema(new FailsafeSchema())
+                        .setBufferSize(text.length() + 1)
+                        .build();
         // Composing is recursive, so the depth is checked first.
         int depth = 0;
         for (Event event : new Parse(settings).parseString(text)) {

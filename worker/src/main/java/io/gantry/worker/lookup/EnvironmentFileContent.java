@@ -47,8 +47,8 @@ record EnvironmentFileContent(Map<String, String> variables, List<String> warnin
         if (!name.matches("\\p{Graph}+")) {
             return "has a space, \"export\" or a non-ASCII character as part of the name";
         }
-        return value.matches("[\\h\"'“‘].*|.*\\h")
-                ? "has spaces or quotation marks as part of the value"
+        return value.matches("[\\h\"'“‘].*|.*\\h") || value.contains(" #")
+                ? "has spaces, quotation marks or a comment as part of the value"
                 : null;
     }
 }

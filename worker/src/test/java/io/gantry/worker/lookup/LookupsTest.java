@@ -135,7 +135,10 @@ final class LookupsTest {
 
     @Test
     void linesThatAreIgnoredOrSuspectAreLoggedWithoutTheirText() throws Exception {
-        aws().on("/bucket/one.env", 200, "A=1\n\n# fine\nhunter2\nexport B=2\nC=\"3\"\n");
+        aws().on(
+                        "/bucket/one.env",
+                        200,
+                        "A=1\n\n# fine\nhunter2\nexport B=2\nC=\"3\"\nD=4 # four\n");
         var logger =
                 (ch.qos.logback.classic.Logger)
                         org.slf4j.LoggerFactory.getLogger(EnvironmentFiles.class);
@@ -149,7 +152,7 @@ final class LookupsTest {
             logger.detachAppender(logged);
         }
         assertThat(logged.list.toString())
-                .contains("one.env", "line 4 is ignored", "line 5", "line 6")
+                .contains("one.env", "line 4 is ignored", "line 5", "line 6", "line 7")
                 .doesNotContain("hunter2", "line 1", "line 2", "line 3");
     }
 

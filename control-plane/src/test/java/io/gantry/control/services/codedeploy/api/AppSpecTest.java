@@ -64,6 +64,15 @@ final class AppSpecTest {
     }
 
     @Test
+    void aSurrogatePairMayBeAtAnyOffset() {
+        for (int offset = 1_020; offset < 1_030; offset++) {
+            assertThat(read("#".repeat(offset) + "😀\n" + YAML).taskDefinition())
+                    .isEqualTo("web:2");
+        }
+        assertRejected(YAML + "#\uD83D", "The AppSpec");
+    }
+
+    @Test
     void nestingIsLimited() {
         assertRejected("[".repeat(50_000), "nested");
     }
