@@ -49,6 +49,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger("com.hazelcast").setLevel(Level.WARN);
         // It warns of every node that is configured by its name.
         context.getLogger("com.hazelcast.instance.AddressPicker").setLevel(Level.ERROR);
+        // At debug level the signer logs session tokens.
+        context.getLogger("software.amazon.awssdk").setLevel(Level.WARN);
         root.setLevel(Level.INFO);
         root.addAppender(file == null ? console() : rolling(file));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

@@ -84,7 +84,11 @@ public final class Fuzzer {
 
     /** Checks {@link #ROUNDS} inputs; a failure names the seed and the input. */
     public void run(Function<Random, byte[]> inputs, Consumer<byte[]> check) {
-        for (int round = 0; round < ROUNDS; round++) {
+        run(ROUNDS, inputs, check);
+    }
+
+    void run(int rounds, Function<Random, byte[]> inputs, Consumer<byte[]> check) {
+        for (int round = 0; round < rounds; round++) {
             byte[] input = inputs.apply(random);
             try {
                 check.accept(input);

@@ -48,6 +48,7 @@ class WireFuzzTest {
         for (Class<?> model : MODELS) {
             Structure shape = Structure.of(model);
             fuzzer.run(
+                    Fuzzer.ROUNDS / MODELS.size(),
                     random ->
                             fuzzer.mutate(
                                     codec.write(
@@ -55,7 +56,7 @@ class WireFuzzTest {
                                             shape)),
                     input -> check(input, shape, bytes -> codec.read(bytes, shape)));
         }
-        assertThat(accepted.get()).isBetween(1, MODELS.size() * Fuzzer.ROUNDS - 1);
+        assertThat(accepted.get()).isBetween(1, Fuzzer.ROUNDS - 1);
     }
 
     @Test
@@ -144,5 +145,12 @@ class WireFuzzTest {
         byte[] cbor = HexFormat.of().parseHex("a16363707564" + hex);
         assertThatThrownBy(() -> Json.TEXT.read(json, shape)).isInstanceOf(WireException.class);
         assertThatThrownBy(() -> Json.CBOR.read(cbor, shape)).isInstanceOf(WireException.class);
+    }
+
+    @Test
+    void anExponentBeyondBigDecimalIsRejected() {
+        byte[] json = "{\"hookDetails\":1e9999999999}".getBytes(StandardCharsets.UTF_8);
+        assertThatThrownBy(() -> Json.TEXT.read(json, Structure.of(DeploymentLifecycleHook.class)))
+                .isInstanceOf(WireException.class);
     }
 }

@@ -76,7 +76,8 @@ final class RegexTranslator {
         require(!take("?") || take(":"), "has a group of a kind that is not supported");
         Fragment inner = alternatives(depth + 1);
         require(take(")"), "has a '(' that is never closed");
-        return new Fragment("(?:" + inner.syntax() + ")", inner.size());
+        // RE2/J would spend an instruction on an empty group, which the size does not count.
+        return inner.size() == 0 ? inner : new Fragment("(?:" + inner.syntax() + ")", inner.size());
     }
 
     private Fragment repeated(Fragment atom) {

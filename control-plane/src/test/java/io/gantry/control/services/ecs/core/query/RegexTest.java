@@ -91,6 +91,7 @@ class RegexTest {
     void repetitionsOfNothingAreNotExpanded() {
         Regex regex = Regex.of("(((((){1000}){1000}){1000}){1000})a");
         assertThat(regex.matches("a")).isTrue();
+        assertThat(Regex.of("(^" + "()".repeat(900) + "){1000}a").matches("a")).isTrue();
     }
 
     @ParameterizedTest
