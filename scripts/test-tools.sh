@@ -54,9 +54,38 @@ install_terraform() {
     ln -f -- "$provider" "$target/terraform-provider-aws_v$version"
 }
 
+# Unpacks Docker from Debian unstable, once. apt gets its own state, so the machine's packages stay as they are.
+install_current_docker() {
+    local target=$GANTRY_TEST_TOOLS/docker log=$GANTRY_HOME/logs/docker.log work
+    if [ -x "$target/usr/sbin/dockerd" ]; then return; fi
+    printf 'Installing Docker from Debian unstable\n'
+    mkdir -p -- "$GANTRY_TEST_TOOLS"
+    work=$(mktemp -d -- "$target.XXXXXX")
+    if unpack_unstable "$work" docker.io containerd >"$log" 2>&1; then
+        rm -rf -- "$target"
+        mv -- "$work/root" "$target"
+        rm -rf -- "$work"
+    else
+        rm -rf -- "$work"
+        tail -n 5 -- "$log" >&2
+        setup_failed "Installing Docker from Debian unstable failed, see $log."
+    fi
+}
+
+# unpack_unstable DIRECTORY PACKAGE...: unpacks the packages into DIRECTORY/root.
+unpack_unstable() (
+    local package options=(-q -o "Dir::Etc::SourceList=$1/sources.list" -o Dir::Etc::SourceParts=-
+        -o "Dir::State::Lists=$1/lists" -o "Dir::Cache=$1/cache" -o Acquire::Languages=none)
+    cd -- "$1" && shift && mkdir -p lists/partial cache root || exit
+    echo 'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian unstable main' >sources.list
+    apt-get "${options[@]}" update && apt-get "${options[@]}" download "${@/%//unstable}" || exit
+    for package in ./*.deb; do dpkg -x "$package" root || exit; done
+)
+
 install_full_tools() {
     install_terraform 5.100.0
     install_terraform 6.46.0
     conda_install seaweedfs seaweedfs
     conda_install podman podman
+    install_current_docker
 }

@@ -3,7 +3,8 @@
 # build.sh PROGRAM, which is what deploy/package/assemble.sh has made, or an unpacked tar.gz.
 # Given a bare distribution (deploy/target/gantry) it assembles one first, with JAVA_HOME's JDK.
 # Their base is this machine's own C library, and its busybox as a shell; the worker's image gets
-# the machine's ip and iptables besides. GANTRY_IMAGE_TAG overrides the version as the tag.
+# the machine's ip, iptables, busctl and systemctl besides.
+# GANTRY_IMAGE_TAG overrides the version as the tag.
 set -euo pipefail
 
 here=$(cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")" && pwd)
@@ -77,6 +78,19 @@ network_tools() {
     done
 }
 
+# What creates the slices of tasks where the engine uses the systemd cgroup driver.
+systemd_tools() {
+    local root=$1 tool path
+    for tool in busctl systemctl; do
+        if path=$(command -v "$tool"); then
+            copy "$root" "$path"
+            printf '%s\0' "$path" | copy_libraries "$root"
+        else
+            printf '%s is missing: with the systemd cgroup driver, the image will not enforce limits of whole tasks.\n' "$tool" >&2
+        fi
+    done
+}
+
 assemble_if_bare() {
     if [ ! -d "$program/runtime" ]; then
         printf 'Assembling a program with its own runtime\n'
@@ -100,6 +114,7 @@ main() {
     mkdir -p -- "$work/context"/{program,data,credentials}
     base_system "$work/context/base"
     network_tools "$work/context/network"
+    systemd_tools "$work/context/network"
     cp -R --preserve=mode,timestamps -- "$program/." "$work/context/program"
     rm -rf -- "$work/context/program/systemd"
     for kind in control-plane worker; do

@@ -9,11 +9,10 @@ import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import io.gantry.worker.docker.DockerConnection;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,17 +37,7 @@ final class ContainerEngine implements AutoCloseable {
 
     /** Null where none answers. */
     static @Nullable ContainerEngine open() {
-        DefaultDockerClientConfig.Builder settings =
-                DefaultDockerClientConfig.createDefaultConfigBuilder();
-        if (System.getenv("DOCKER_HOST") == null
-                && !Files.exists(Path.of("/var/run/docker.sock"))) {
-            Path podman = podmanSocket();
-            if (podman == null) {
-                return null;
-            }
-            settings.withDockerHost("unix://" + podman);
-        }
-        DefaultDockerClientConfig config = settings.build();
+        DefaultDockerClientConfig config = DockerConnection.settings();
         DockerClient client =
                 DockerClientImpl.getInstance(
                         config,
@@ -64,16 +53,6 @@ final class ContainerEngine implements AutoCloseable {
             // The library throws whatever its transport does when nobody listens.
             return null;
         }
-    }
-
-    private static @Nullable Path podmanSocket() {
-        String ofUser = System.getenv("XDG_RUNTIME_DIR");
-        List<String> directories = ofUser == null ? List.of("/run") : List.of(ofUser, "/run");
-        return directories.stream()
-                .map(directory -> Path.of(directory, "podman/podman.sock"))
-                .filter(Files::exists)
-                .findFirst()
-                .orElse(null);
     }
 
     String version() {

@@ -54,6 +54,7 @@ final class DownCommand implements Callable<Integer> {
         end(Kind.WORKER, supervisor, installation, progress);
         var leftovers = new Leftovers(installation);
         int tasks = leftovers.stop();
+        leftovers.stopGuards();
         String what =
                 installation.engine() == Installation.EngineKind.DOCKER
                         ? "containers"

@@ -2,6 +2,7 @@ package io.gantry.launcher;
 
 import com.github.dockerjava.api.model.Container;
 import io.gantry.launcher.Installation.EngineKind;
+import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.network.DataPlane;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +37,19 @@ final class Leftovers {
     /** Ends them; tells how many there were. */
     int stop() {
         return installation.engine() == EngineKind.DOCKER ? removeContainers() : endProcesses();
+    }
+
+    /** Stops the workers' guard processes, once their tasks are gone. */
+    void stopGuards() {
+        for (Member worker : installation.workerMembers()) {
+            try {
+                FileFence.release(installation.layout().data(worker).resolve("fence"));
+            } catch (IOException failure) {
+                throw new Failure(
+                        "Cannot stop the guard of %s: %s".formatted(worker.name(), failure),
+                        failure);
+            }
+        }
     }
 
     /** Removes the workers' network namespaces, devices and packet filter rules. */

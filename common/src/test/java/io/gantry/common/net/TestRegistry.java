@@ -90,7 +90,15 @@ public final class TestRegistry implements AutoCloseable {
                                                 InetAddress.getLoopbackAddress(),
                                                 server.getAddress().getPort())) {
                             int first = caller.getInputStream().read();
-                            if (first > 0 && first != TLS) {
+                            if (first == TLS) {
+                                // containerd and Podman fall back to HTTP only after an HTTP
+                                // response.
+                                caller.getOutputStream()
+                                        .write(
+                                                "HTTP/1.1 400 Bad Request\r\n\r\n"
+                                                        .getBytes(StandardCharsets.US_ASCII));
+                                caller.getInputStream().transferTo(OutputStream.nullOutputStream());
+                            } else if (first > 0) {
                                 inside.getOutputStream().write(first);
                                 inBackground(() -> pass(inside, caller));
                                 pass(caller, inside);

@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,21 +35,27 @@ final class BoundedTransport implements InvocationHandler {
 
     private final DockerHttpClient engine;
     private final BiFunction<String, String, CallLimit> limits;
+    private final Consumer<Response> observer;
 
     private BoundedTransport(
-            DockerHttpClient engine, BiFunction<String, String, CallLimit> limits) {
+            DockerHttpClient engine,
+            BiFunction<String, String, CallLimit> limits,
+            Consumer<Response> observer) {
+        this.observer = observer;
         this.engine = engine;
         this.limits = limits;
     }
 
-    /** With limits by method and path. */
+    /** With limits by method and path; {@code observer} sees every response. */
     static DockerHttpClient around(
-            DockerHttpClient engine, BiFunction<String, String, CallLimit> limits) {
+            DockerHttpClient engine,
+            BiFunction<String, String, CallLimit> limits,
+            Consumer<Response> observer) {
         return (DockerHttpClient)
                 Proxy.newProxyInstance(
                         DockerHttpClient.class.getClassLoader(),
                         new Class<?>[] {DockerHttpClient.class},
-                        new BoundedTransport(engine, limits));
+                        new BoundedTransport(engine, limits, observer));
     }
 
     @Override
@@ -61,7 +68,9 @@ final class BoundedTransport implements InvocationHandler {
         String verb = (String) call(request.getMethod("method"), arguments[0], null);
         String path = (String) call(request.getMethod("path"), arguments[0], null);
         CallLimit limit = limits.apply(String.valueOf(verb), String.valueOf(path));
-        return execute(() -> (Response) call(method, engine, arguments), limit);
+        Response response = execute(() -> (Response) call(method, engine, arguments), limit);
+        observer.accept(response);
+        return response;
     }
 
     private static @Nullable Object call(

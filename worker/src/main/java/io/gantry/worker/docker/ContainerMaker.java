@@ -1,9 +1,9 @@
 package io.gantry.worker.docker;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.CreateContainerResponse;
 import com.github.dockerjava.api.command.InspectContainerResponse;
-import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
@@ -18,6 +18,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +33,7 @@ final class ContainerMaker {
     private static final Logger log = LoggerFactory.getLogger(ContainerMaker.class);
     private static final String NVIDIA = "nvidia";
     private static final int PORT_ATTEMPTS = 10;
+    private static final int LOCK_STRIPES = 256;
 
     private final DockerClient client;
     private final DockerSettings settings;
@@ -36,7 +41,10 @@ final class ContainerMaker {
     private final DockerVolumes volumes;
     private final PauseContainers pauses;
     private final TaskCgroups cgroups;
+    private final EngineKind kind;
     private final HostPorts hostPorts = HostPorts.ephemeral();
+    private final List<ReentrantLock> taskLocks =
+            Stream.generate(ReentrantLock::new).limit(LOCK_STRIPES).toList();
 
     /** Containers that have not begun and may be made again if their ports turn out taken. */
     private final Map<ContainerKey, AgentAction.Create> movable = new ConcurrentHashMap<>();
@@ -46,7 +54,9 @@ final class ContainerMaker {
             DockerSettings settings,
             DockerPlanner planner,
             PauseContainers pauses,
-            TaskCgroups cgroups) {
+            TaskCgroups cgroups,
+            EngineKind kind) {
+        this.kind = kind;
         this.client = client;
         this.settings = settings;
         this.planner = planner;
@@ -64,23 +74,50 @@ final class ContainerMaker {
         AcsTask task = order.task();
         AcsContainer container = order.container();
         requireGpuRuntime(ResourcePlan.gpus(task, container));
-        volumes.create(task);
         TaskNetworks.Addresses vpc =
                 TaskNetworks.isAwsvpc(task) ? settings.networks().await(task) : null;
         PortPlan ports = vpc == null ? PortPlan.of(container, hostPorts) : PortPlan.none();
-        if (ports.hasRanges()) {
+        if (ports.hasRanges() || (vpc == null && PortPlan.keepsDynamicPorts(container))) {
             movable.put(order.key(), order);
         }
-        String cgroupParent = cgroups.provide(task);
-        String pauseId = pauses.provide(task, cgroupParent, vpc);
-        var frame = new DockerPlanner.Frame(pauseId, cgroupParent, vpc != null && vpc.enforced());
+        DockerPlanner.Frame frame = prepare(task, vpc);
+        CreateContainerCmd command = planner.plan(client, task, container, ports, frame);
+        String pauseId = frame.pauseId();
+        if (kind != EngineKind.PODMAN || vpc == null || pauseId == null) {
+            return create(order, command);
+        }
+        PodmanAwsvpc.beforeCreate(client, command, pauseId, vpc);
+        String id = create(order, command);
+        PodmanAwsvpc.afterCreate(client, id, vpc);
+        return id;
+    }
+
+    private String create(AgentAction.Create order, CreateContainerCmd command) {
         try {
-            CreateContainerResponse made =
-                    planner.plan(client, task, container, ports, frame).exec();
+            CreateContainerResponse made = command.exec();
             warn(order.key(), made.getWarnings());
             return made.getId();
-        } catch (ConflictException there) {
-            return ownContainerNamed(ContainerNames.container(task, container.name()), there);
+        } catch (DockerException failure) {
+            if (!DockerErrors.isNameConflict(failure)) {
+                throw failure;
+            }
+            return ownContainerNamed(
+                    ContainerNames.container(order.task(), order.container().name()), failure);
+        }
+    }
+
+    /** Creates what the containers of a task share, for one of them at a time. */
+    private DockerPlanner.Frame prepare(AcsTask task, TaskNetworks.@Nullable Addresses vpc)
+            throws IOException, InterruptedException {
+        Lock lock = taskLocks.get(Math.floorMod(task.arn().hashCode(), taskLocks.size()));
+        lock.lockInterruptibly();
+        try {
+            volumes.create(task);
+            String cgroupParent = cgroups.provide(task);
+            String pauseId = pauses.provide(task, cgroupParent, vpc);
+            return new DockerPlanner.Frame(pauseId, cgroupParent, vpc != null && vpc.enforced());
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -111,7 +148,7 @@ final class ContainerMaker {
     }
 
     /** The same order was carried out before, and its answer was lost. */
-    private String ownContainerNamed(String name, ConflictException conflict) {
+    private String ownContainerNamed(String name, DockerException conflict) {
         InspectContainerResponse seen = client.inspectContainerCmd(name).exec();
         Map<String, String> labels = seen.getConfig().getLabels();
         if (labels == null || !settings.agentId().equals(labels.get(DockerLabels.AGENT))) {

@@ -7,10 +7,11 @@ import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BiFunction;
 
 /** Finds the engine. */
-final class DockerConnection {
+public final class DockerConnection {
     private DockerConnection() {}
 
     static DockerClient open() {
@@ -30,33 +31,43 @@ final class DockerConnection {
 
     private static DockerClient open(
             DefaultDockerClientConfig config, BiFunction<String, String, CallLimit> limits) {
+        ApiVersion version = new ApiVersion(config);
         return DockerClientImpl.getInstance(
-                config,
+                version,
                 BoundedTransport.around(
                         new ZerodepDockerHttpClient.Builder()
                                 .dockerHost(config.getDockerHost())
                                 .sslConfig(config.getSSLConfig())
                                 .connectionTimeout(Duration.ofSeconds(5))
                                 .build(),
-                        limits));
+                        limits,
+                        version::update));
     }
 
     /** Whether the engine runs on this machine. */
     static boolean isLocal() {
-        String host = System.getenv("DOCKER_HOST");
-        return host == null || host.startsWith("unix:");
+        return "unix".equals(settings().getDockerHost().getScheme());
     }
 
-    /** Where the engine is. */
-    static DefaultDockerClientConfig settings() {
-        DefaultDockerClientConfig.Builder settings =
+    /** Where the engine is: {@code DOCKER_HOST}, the Docker context, or the first usual socket. */
+    public static DefaultDockerClientConfig settings() {
+        DefaultDockerClientConfig.Builder builder =
                 DefaultDockerClientConfig.createDefaultConfigBuilder();
-        if (System.getenv("DOCKER_HOST") == null && !Files.exists(UsualEngine.DOCKER)) {
-            Path podman = UsualEngine.podman();
-            if (podman != null) {
-                settings.withDockerHost("unix://" + podman);
-            }
+        return System.getenv("DOCKER_HOST") == null
+                ? locate(builder, UsualEngine.sockets(System.getenv()))
+                : builder.build();
+    }
+
+    static DefaultDockerClientConfig locate(
+            DefaultDockerClientConfig.Builder builder, List<Path> sockets) {
+        DefaultDockerClientConfig configured = builder.build();
+        if (!configured.getDockerHost().toString().equals("unix://" + UsualEngine.DOCKER)) {
+            return configured;
         }
-        return settings.build();
+        return sockets.stream()
+                .filter(Files::exists)
+                .findFirst()
+                .map(socket -> builder.withDockerHost("unix://" + socket).build())
+                .orElse(configured);
     }
 }

@@ -3,6 +3,7 @@ package io.gantry.worker.docker;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import io.gantry.worker.core.AgentEvent.Stage;
 import java.io.IOException;
@@ -74,6 +75,12 @@ final class DockerErrors {
         } catch (JsonProcessingException plainText) {
             return null;
         }
+    }
+
+    /** Whether a container of that name exists. Docker responds with 409, Podman with 500. */
+    static boolean isNameConflict(DockerException said) {
+        return said instanceof ConflictException
+                || daemonMessage(said).contains("name is already in use");
     }
 
     /** Whether somebody else has a port that the container wants. */

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.ContainerConfig;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.ExposedPort;
+import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.NetworkSettings;
 import com.github.dockerjava.api.model.Ports;
 import io.gantry.common.model.HostPort;
@@ -56,7 +57,10 @@ final class DockerFacts {
                 seen.getImageId(),
                 hostPorts == null
                         ? PortRanges.collected(
-                                bindings(network == null ? null : network.getPorts()),
+                                bindings(
+                                        network == null || joinsNetwork(seen)
+                                                ? null
+                                                : network.getPorts()),
                                 labels(seen).get(DockerLabels.PORT_RANGES))
                         : ofHost(hostPorts),
                 address,
@@ -67,6 +71,12 @@ final class DockerFacts {
                         shownLabels(seen),
                         mounts(seen),
                         network == null ? null : ipv6(network)));
+    }
+
+    /** Podman shows the ports of the pause container on those that join its network. */
+    private static boolean joinsNetwork(InspectContainerResponse seen) {
+        HostConfig host = seen.getHostConfig();
+        return host != null && String.valueOf(host.getNetworkMode()).startsWith("container:");
     }
 
     private static Map<String, String> shownLabels(InspectContainerResponse seen) {

@@ -34,6 +34,8 @@ final class DockerImages {
     private final ImageSettings settings;
     private final ImageMemory memory;
     private final Semaphore slots;
+    private final StoredLogins storedLogins = new StoredLogins(System.getenv());
+    private @Nullable EngineKind kind;
     private final Map<Flight, CompletableFuture<@Nullable String>> underWay =
             new ConcurrentHashMap<>();
 
@@ -61,16 +63,14 @@ final class DockerImages {
     /** Makes sure of the image; returns its digest in its registry, if it came from one. */
     @Nullable String provide(String image, LoginSource source)
             throws IOException, InterruptedException {
-        ImageName name = ImageName.of(image);
         InspectImageResponse here = inspect(image);
         if (here != null && isGoodEnough(image)) {
             memory.used(id(here), System.currentTimeMillis());
-            return name.digestAmong(here.getRepoDigests());
+            return cachedDigest(image, here);
         }
         RegistryLogin asked = source.login();
-        RegistryLogin login = asked == null ? settings.auth().of(name) : asked;
         try {
-            return pullWithOthers(new Flight(image, login));
+            return pullWithLogins(image, asked);
         } catch (NamedFailureException failure) {
             if (here == null || behavior == PullBehavior.ALWAYS) {
                 throw failure;
@@ -80,8 +80,53 @@ final class DockerImages {
                     .addKeyValue("error", failure.getMessage())
                     .log("pull failed, using the image that is here");
             memory.used(id(here), System.currentTimeMillis());
-            return name.digestAmong(here.getRepoDigests());
+            return cachedDigest(image, here);
         }
+    }
+
+    /** Tries the task's login, then that of the engine. */
+    private @Nullable String pullWithLogins(String image, @Nullable RegistryLogin ofTask)
+            throws InterruptedException {
+        if (ofTask == null) {
+            return pullWithOthers(new Flight(image, engineLogin(image)));
+        }
+        try {
+            return pullWithOthers(new Flight(image, ofTask));
+        } catch (NamedFailureException failure) {
+            RegistryLogin ofEngine = PullErrors.isDenied(failure) ? engineLogin(image) : null;
+            if (ofEngine == null) {
+                throw failure;
+            }
+            return pullWithOthers(new Flight(image, ofEngine));
+        }
+    }
+
+    private @Nullable RegistryLogin engineLogin(String image) throws InterruptedException {
+        ImageName name = ImageName.of(image);
+        RegistryLogin configured = settings.auth().of(name);
+        return configured == null ? storedLogins.of(name) : configured;
+    }
+
+    /**
+     * The containerd image store and Podman give local builds a repository digest too, which no
+     * registry has. There it counts only if this worker has pulled the image.
+     */
+    private @Nullable String cachedDigest(String image, InspectImageResponse here) {
+        ImageName name = ImageName.of(image);
+        String digest = name.digestAmong(here.getRepoDigests());
+        return digest == null
+                        || name.digest() != null
+                        || memory.wasPulled(id(here), image)
+                        || kind() == EngineKind.DOCKER
+                ? digest
+                : null;
+    }
+
+    private synchronized EngineKind kind() {
+        if (kind == null) {
+            kind = EngineKind.of(client);
+        }
+        return kind;
     }
 
     private static String id(InspectImageResponse image) {
@@ -183,11 +228,12 @@ final class DockerImages {
         RegistryLogin login = flight.login();
         if (login != null) {
             String server = login.server();
+            AuthConfig auth =
+                    new AuthConfig().withRegistryAddress(server == null ? name.registry() : server);
             command.withAuthConfig(
-                    new AuthConfig()
-                            .withUsername(login.username())
-                            .withPassword(login.password())
-                            .withRegistryAddress(server == null ? name.registry() : server));
+                    login.username().equals(EngineAuth.TOKEN_USER)
+                            ? auth.withIdentityToken(login.password())
+                            : auth.withUsername(login.username()).withPassword(login.password()));
         }
         try (PullProgress progress = new PullProgress(flight.image())) {
             command.exec(progress);

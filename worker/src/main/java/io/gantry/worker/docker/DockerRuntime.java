@@ -61,6 +61,7 @@ public final class DockerRuntime implements ContainerRuntime {
     private final DockerTidying tidying;
     private final Semaphore cleanings = new Semaphore(CLEANINGS_AT_A_TIME, true);
     private final DockerWatch watch;
+    private final @Nullable PodmanHealthChecks healthChecks;
     private final DockerStats stats;
     private final DockerStreams streams;
     private final DockerGuards guards;
@@ -81,18 +82,21 @@ public final class DockerRuntime implements ContainerRuntime {
         pauses = new PauseContainers(client, settings);
         info = client.infoCmd().exec();
         cgroups = TaskCgroups.detect(info, DockerConnection.isLocal());
+        EngineKind kind = EngineKind.of(client);
         maker =
                 new ContainerMaker(
                         client,
                         settings,
                         new DockerPlanner(settings, injected, bridgeGateway),
                         pauses,
-                        cgroups);
+                        cgroups,
+                        kind);
         var kernel = new KernelUsage(Path.of("/proc"), Path.of("/sys/fs/cgroup"));
         ImageMemory memory = new ImageMemory(settings.images().memory());
         images = new DockerImages(client, settings.pullBehavior(), settings.images(), memory);
         tidying = new DockerTidying(client, settings, memory, images);
         watch = new DockerWatch(client, settings.agentId(), events);
+        healthChecks = kind == EngineKind.PODMAN ? new PodmanHealthChecks(client) : null;
         stats = new DockerStats(client, kernel);
         streams = new DockerStreams(client);
         guards = new DockerGuards(client, settings.agentId());
@@ -233,6 +237,13 @@ public final class DockerRuntime implements ContainerRuntime {
     private void know(InspectContainerResponse now) {
         watch.know(now);
         stats.know(now);
+        FoundContainer found = healthChecks == null ? null : DockerFacts.found(now);
+        if (healthChecks != null
+                && found != null
+                && found.facts() != null
+                && found.exit() == null) {
+            healthChecks.schedule(now, () -> watch.reportHealth(found.key(), found.runtimeId()));
+        }
     }
 
     @Override
@@ -418,6 +429,9 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public void close() {
+        if (healthChecks != null) {
+            healthChecks.close();
+        }
         watch.close();
         closeQuietly(client);
     }

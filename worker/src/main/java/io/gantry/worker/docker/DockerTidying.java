@@ -81,8 +81,12 @@ final class DockerTidying {
         Set<String> arns = known.get().stream().map(AcsTask::arn).collect(Collectors.toSet());
         for (InspectVolumeResponse volume : unused) {
             Map<String, String> labels = volume.getLabels();
+            // Podman returns the volumes that match any of the filters, so the label is checked
+            // here.
+            boolean ours =
+                    labels != null && settings.agentId().equals(labels.get(DockerLabels.AGENT));
             // Shared volumes belong to no task and stay.
-            String task = labels == null ? null : labels.get(DockerLabels.TASK_ARN);
+            String task = labels != null && ours ? labels.get(DockerLabels.TASK_ARN) : null;
             if (task != null && !arns.contains(task)) {
                 remove(volume.getName());
             }

@@ -184,6 +184,14 @@ final class DockerWatch implements AutoCloseable {
         Thread.startVirtualThread(() -> attempt(question));
     }
 
+    /** Reports the health of a running container. */
+    void reportHealth(ContainerKey key, String id) {
+        RunningContainers.Run run = running.of(key, id);
+        if (run != null) {
+            running.inspect(run, null);
+        }
+    }
+
     List<Container> list() {
         return client.listContainersCmd()
                 .withShowAll(true)
@@ -201,7 +209,7 @@ final class DockerWatch implements AutoCloseable {
         Map<String, String> attributes = actor == null ? null : actor.getAttributes();
         ContainerKey key = attributes == null ? null : DockerLabels.key(attributes);
         String action = event.getAction();
-        String id = event.getId();
+        String id = actor == null ? null : actor.getId();
         if (key == null || attributes == null || action == null || id == null) {
             return;
         }

@@ -21,6 +21,9 @@ public final class EngineAuth {
     /** No logins. */
     public static final EngineAuth NONE = new EngineAuth(Map.of());
 
+    /** The user name with which credential helpers mark an identity token. */
+    static final String TOKEN_USER = "<token>";
+
     private static final String DOCKER_HUB_KEY = "index.docker.io/v1/";
 
     private final Map<String, RegistryLogin> byRegistry;
@@ -67,6 +70,22 @@ public final class EngineAuth {
                         "has no proper login for the registry " + entry.getKey());
             }
             logins.put(entry.getKey().replaceFirst("^https?://", ""), login);
+        }
+        return new EngineAuth(logins);
+    }
+
+    /** Reads {@code auths} of a Docker configuration, where entries may have no login. */
+    static EngineAuth stored(JsonNode auths) {
+        Map<String, RegistryLogin> logins = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> entry : auths.properties()) {
+            String token = entry.getValue().path("identitytoken").asString("");
+            RegistryLogin login =
+                    token.isEmpty()
+                            ? decoded(entry.getValue().path("auth").asString(""))
+                            : login(TOKEN_USER, token);
+            if (login != null) {
+                logins.put(entry.getKey().replaceFirst("^https?://", ""), login);
+            }
         }
         return new EngineAuth(logins);
     }

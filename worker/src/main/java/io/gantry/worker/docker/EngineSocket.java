@@ -66,7 +66,7 @@ final class EngineSocket implements Closeable {
                             .getBytes(StandardCharsets.US_ASCII);
             String head =
                     """
-                    POST /exec/%s/start HTTP/1.1
+                    POST %s/exec/%s/start HTTP/1.1
                     Host: localhost
                     Content-Type: application/json
                     Content-Length: %d
@@ -74,7 +74,7 @@ final class EngineSocket implements Closeable {
                     Upgrade: tcp
 
                     """
-                            .formatted(execId, body.length)
+                            .formatted(ApiVersion.pathPrefix(engine), execId, body.length)
                             .replace("\n", "\r\n");
             socket.out.write(head.getBytes(StandardCharsets.US_ASCII));
             socket.out.write(body);
@@ -92,7 +92,10 @@ final class EngineSocket implements Closeable {
         EngineSocket socket = connect(engine);
         try {
             byte[] head =
-                    ("GET " + path + " HTTP/1.0\r\nHost: localhost\r\n\r\n")
+                    ("GET "
+                                    + ApiVersion.pathPrefix(engine)
+                                    + path
+                                    + " HTTP/1.0\r\nHost: localhost\r\n\r\n")
                             .getBytes(StandardCharsets.US_ASCII);
             socket.write(head, head.length);
             socket.takeOver();

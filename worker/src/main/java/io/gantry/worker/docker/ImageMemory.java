@@ -78,6 +78,12 @@ final class ImageMemory {
         return byId.values().stream().anyMatch(one -> one.names().contains(name));
     }
 
+    /** Whether the image with this id was pulled under this name. */
+    synchronized boolean wasPulled(String id, String name) {
+        Entry entry = byId.get(id);
+        return entry != null && entry.names().contains(name);
+    }
+
     /**
      * An image was pulled.
      *

@@ -2,7 +2,6 @@ package io.gantry.worker.docker;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
-import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
@@ -129,6 +128,9 @@ final class PauseContainers {
                 client.createContainerCmd(PauseImage.NAME)
                         .withName(name)
                         .withEntrypoint(PauseImage.PROGRAM)
+                        // It ignores SIGTERM, and Podman waits out the timeout before it removes a
+                        // container.
+                        .withStopTimeout(0)
                         .withHostConfig(host)
                         .withLabels(DockerLabels.of(settings, task, NAME));
         if (vpc != null) {
@@ -136,9 +138,9 @@ final class PauseContainers {
         }
         try {
             return command.exec().getId();
-        } catch (ConflictException another) {
-            // Another container of the task is being made at the same time.
-            String there = find(name);
+        } catch (DockerException another) {
+            // An earlier request whose response was lost may have created it.
+            String there = DockerErrors.isNameConflict(another) ? find(name) : null;
             if (there == null) {
                 throw another;
             }

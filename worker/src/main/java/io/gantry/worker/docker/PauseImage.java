@@ -72,7 +72,7 @@ final class PauseImage {
     private PauseImage() {}
 
     /** Makes the image unless it is there. */
-    static void provide(DockerClient client) {
+    static synchronized void provide(DockerClient client) {
         try {
             client.inspectImageCmd(NAME).exec();
         } catch (NotFoundException missing) {
@@ -81,12 +81,17 @@ final class PauseImage {
         }
     }
 
+    /** A tar archive of one file. */
+    static byte[] tar(String name, byte[] content) {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        add(archive, name, content);
+        add(archive, null, new byte[0]);
+        return archive.toByteArray();
+    }
+
     /** As {@code docker save} writes it: a layer, what it is, and its name. */
     static byte[] archive(String architecture) {
-        ByteArrayOutputStream layer = new ByteArrayOutputStream();
-        add(layer, PROGRAM.substring(1), program(architecture));
-        add(layer, null, new byte[0]);
-        byte[] layerBytes = layer.toByteArray();
+        byte[] layerBytes = tar(PROGRAM.substring(1), program(architecture));
         String config =
                 """
                 {"architecture":"%s","os":"linux","created":"2020-01-01T00:00:00Z",\

@@ -74,7 +74,11 @@ record PortPlan(List<ExposedPort> exposed, Ports bindings, List<String> ranges) 
                 ExposedPort port = new ExposedPort(orZero(mapping.containerPort()), protocol);
                 exposed.add(port);
                 // Host port 0 leaves the choice to the engine, from the kernel's ephemeral range.
-                bindings.bind(port, Ports.Binding.bindPort(orZero(mapping.hostPort())));
+                int hostPort = orZero(mapping.hostPort());
+                if (hostPort == 0 && keepsDynamicPorts(container)) {
+                    hostPort = hostPorts.row(1, protocol);
+                }
+                bindings.bind(port, Ports.Binding.bindPort(hostPort));
                 continue;
             }
             PortRange range = PortRange.parse(text);
@@ -87,6 +91,14 @@ record PortPlan(List<ExposedPort> exposed, Ports bindings, List<String> ranges) 
             ranges.add(text + '/' + protocol);
         }
         return new PortPlan(exposed, bindings, ranges);
+    }
+
+    /** Docker picks new dynamic ports at each start, so the worker picks those that must stay. */
+    static boolean keepsDynamicPorts(AcsContainer container) {
+        AcsContainer.RestartPolicy policy = container.restartPolicy();
+        return policy != null
+                && Boolean.TRUE.equals(policy.enabled())
+                && container.portMappings().stream().anyMatch(one -> orZero(one.hostPort()) == 0);
     }
 
     private static InternetProtocol protocol(PortMapping mapping) {

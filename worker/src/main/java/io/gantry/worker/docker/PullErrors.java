@@ -20,12 +20,19 @@ final class PullErrors {
                             + "|not found|manifest unknown|name unknown|does not exist"
                             + "|invalid reference|no matching manifest|no space left on device"
                             + "|unsupported|not supported|\\b(401|403|404)\\b");
+    private static final Pattern DENIED =
+            Pattern.compile("denied|unauthorized|authentication required|no basic auth|forbidden");
     private static final int CLIENT_ERRORS = 400;
     private static final int SERVER_ERRORS = 500;
     private static final int TOO_MANY = 429;
     private static final Pattern PREFIX = Pattern.compile("^Status \\d+: ");
 
     private PullErrors() {}
+
+    /** Whether another login might help. */
+    static boolean isDenied(Exception failure) {
+        return DENIED.matcher(words(failure).toLowerCase(Locale.ROOT)).find();
+    }
 
     static boolean mayPass(Exception failure) {
         if (failure instanceof NamedFailureException) {

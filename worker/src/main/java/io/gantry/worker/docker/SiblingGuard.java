@@ -95,7 +95,10 @@ final class SiblingGuard implements Guard {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             try {
                 return createOnce();
-            } catch (ConflictException there) {
+            } catch (DockerException failure) {
+                if (!DockerErrors.isNameConflict(failure)) {
+                    throw failure;
+                }
                 remove();
             }
         }

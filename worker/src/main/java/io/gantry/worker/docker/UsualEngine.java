@@ -5,8 +5,9 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Where engines listen that nobody has configured. It knows nothing of the engine's client, as
@@ -20,23 +21,23 @@ public final class UsualEngine {
     /** Whether there is reason to ask for an engine: somebody listens, or settings name one. */
     public static boolean isLikely() {
         Path home = Path.of(System.getProperty("user.home"));
-        if (System.getenv("DOCKER_HOST") != null
+        if (Stream.of("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG")
+                        .anyMatch(System.getenv()::containsKey)
                 || Files.exists(home.resolve(".docker/config.json"))
                 || Files.exists(home.resolve(".docker-java.properties"))) {
             return true;
         }
-        Path podman = podman();
-        return listens(DOCKER) || (podman != null && listens(podman));
+        return sockets(System.getenv()).stream().anyMatch(UsualEngine::listens);
     }
 
-    /** Podman's, of this user before that of the system; null if there is none. */
-    static @Nullable Path podman() {
-        String userDirectory = System.getenv("XDG_RUNTIME_DIR");
-        Path ofUser = Path.of(userDirectory == null ? "/run" : userDirectory, "podman/podman.sock");
-        return Stream.of(ofUser, Path.of("/run/podman/podman.sock"))
-                .filter(Files::exists)
-                .findFirst()
-                .orElse(null);
+    /** Docker's before Podman's; rootless Docker has its socket in the user's runtime directory. */
+    static List<Path> sockets(Map<String, String> environment) {
+        Path user = Path.of(environment.getOrDefault("XDG_RUNTIME_DIR", "/run"));
+        return List.of(
+                DOCKER,
+                user.resolve("docker.sock"),
+                user.resolve("podman/podman.sock"),
+                Path.of("/run/podman/podman.sock"));
     }
 
     private static boolean listens(Path socket) {

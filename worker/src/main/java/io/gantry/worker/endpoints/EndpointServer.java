@@ -7,11 +7,11 @@ import io.gantry.worker.core.ContainerKey;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +38,8 @@ public final class EndpointServer implements AutoCloseable {
     private final Routes routes;
     private final Introspection introspection;
     private final LoopThread loop = new LoopThread("endpoints");
-    private final List<HttpServer> servers = new ArrayList<>();
+    private final PendingAddresses pending = new PendingAddresses(loop);
+    private final List<HttpServer> servers = new CopyOnWriteArrayList<>();
     private @Nullable SharedAddress shared;
     private volatile int port;
 
@@ -76,11 +77,16 @@ public final class EndpointServer implements AutoCloseable {
         forwarding = new Forwarding(registrations);
     }
 
-    /** Listens on each of {@code addresses}; one that cannot be had is left out with a warning. */
+    /**
+     * Listens on each of {@code addresses} as soon as it exists; one that is taken is left out with
+     * a warning.
+     */
     public void listen(Vertx vertx, List<String> addresses) {
         HttpFront front = new HttpFront(vertx, this::answer, new RateLimit(parts.clock()), token);
         for (String address : addresses) {
-            if (!listen(front, address, port) && address.equals(LOOPBACK)) {
+            if (!PendingAddresses.exists(address)) {
+                pending.add(address, later -> listen(front, later, port));
+            } else if (!listen(front, address, port) && address.equals(LOOPBACK)) {
                 // A second worker on the machine needs a place of its own.
                 if (listen(front, LOOPBACK, 0)) {
                     port = servers.getLast().actualPort();
@@ -145,6 +151,7 @@ public final class EndpointServer implements AutoCloseable {
 
     /** The variables that tell a container where to ask. */
     public Map<String, String> environment(ContainerKey key, AcsTask task, String workerAddress) {
+        pending.expectSoon();
         SharedAddress address = shared;
         boolean usual =
                 workerAddress.equals(LINK_LOCAL) || (address != null && address.available());

@@ -58,6 +58,40 @@ public final class FileFence implements Fence {
         return directory.resolve(RENEWED);
     }
 
+    /** Stops the guard of {@code directory}, after its worker and all its containers have gone. */
+    public static void release(Path directory) throws IOException {
+        Path tasks = directory.resolve("tasks");
+        if (!Files.isDirectory(tasks)) {
+            return;
+        }
+        try (Stream<Path> files = Files.list(tasks)) {
+            for (Path file : files.toList()) {
+                Files.deleteIfExists(file);
+            }
+        }
+        String argument = directory.toRealPath().toString();
+        for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
+            if (isGuard(process, argument)) {
+                process.destroyForcibly();
+            }
+        }
+        Files.deleteIfExists(directory.resolve("guard"));
+    }
+
+    private static boolean isGuard(ProcessHandle process, String directory) {
+        try {
+            String[] arguments =
+                    Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
+                            .split("\0", -1);
+            // sh -c SCRIPT gantry-guard DIRECTORY
+            return arguments.length == 6
+                    && arguments[3].equals("gantry-guard")
+                    && Path.of(arguments[4]).toRealPath().toString().equals(directory);
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
     private Path tasks() {
         return directory.resolve("tasks");
     }

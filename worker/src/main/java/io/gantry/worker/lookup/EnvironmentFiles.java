@@ -31,8 +31,14 @@ final class EnvironmentFiles {
     private final LookupSettings settings;
     private final ExecutionRole role;
     private final AwsClient client;
+    private final WorkerAwsCredentials own;
 
-    EnvironmentFiles(LookupSettings settings, ExecutionRole role, AwsClient client) {
+    EnvironmentFiles(
+            LookupSettings settings,
+            ExecutionRole role,
+            AwsClient client,
+            WorkerAwsCredentials own) {
+        this.own = own;
         this.settings = settings;
         this.role = role;
         this.client = client;
@@ -85,7 +91,11 @@ final class EnvironmentFiles {
             throw new IOException("unable to find execution role credentials");
         }
         try {
-            return object(parts.group(1), parts.group(2), settings.region(), key);
+            return object(
+                    parts.group(1),
+                    parts.group(2),
+                    settings.region(),
+                    own.require(key, settings.s3(settings.region())));
         } catch (IOException failure) {
             throw new IOException(
                     "unable to download env file with key %s from bucket %s, error: %s"

@@ -34,6 +34,11 @@ public record LookupSettings(
         return ecr == null ? amazon("api.ecr", ofRegion) : ecr;
     }
 
+    static boolean isAmazon(URI endpoint) {
+        return String.valueOf(endpoint.getHost())
+                .matches("(?i).*\\.(amazonaws\\.com(\\.cn)?|api\\.aws)");
+    }
+
     static URI amazon(String service, String region) {
         String suffix = region.startsWith("cn-") ? "amazonaws.com.cn" : "amazonaws.com";
         return URI.create("https://%s.%s.%s".formatted(service, region, suffix));

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up what containers need, with the credentials of their task's execution role. */
+/**
+ * Looks up what containers need, with their task's execution role or, at AWS, the worker's own
+ * credentials.
+ */
 public final class Lookups implements ContainerNeeds {
     // After a restart of the worker the control plane pushes the keys of roles anew.
     private static final Duration CREDENTIALS_LIMIT = Duration.ofSeconds(30);
@@ -29,17 +32,23 @@ public final class Lookups implements ContainerNeeds {
             LookupSettings settings,
             OwnInstallation installation,
             Function<String, @Nullable RoleCredentials> pushed) {
-        this(settings, installation, new ExecutionRole(pushed, CREDENTIALS_LIMIT), new AwsClient());
+        this(
+                settings,
+                installation,
+                new ExecutionRole(pushed, CREDENTIALS_LIMIT),
+                new AwsClient(),
+                new WorkerAwsCredentials(installation, WorkerAwsCredentials::defaultChain));
     }
 
     Lookups(
             LookupSettings settings,
             OwnInstallation installation,
             ExecutionRole role,
-            AwsClient client) {
-        stores = new SecretStores(settings, installation, role, client);
-        files = new EnvironmentFiles(settings, role, client);
-        logins = new RegistryLogins(settings, role, client, stores);
+            AwsClient client,
+            WorkerAwsCredentials own) {
+        stores = new SecretStores(settings, installation, role, client, own);
+        files = new EnvironmentFiles(settings, role, client, own);
+        logins = new RegistryLogins(settings, role, client, stores, own);
     }
 
     /** Names of the agent capabilities that hold because of these lookups. */

@@ -25,11 +25,7 @@ public record OwnInstallation(
 
     /** Whether the worker is registered with Amazon ECS, whose endpoints serve no other service. */
     boolean isAmazon() {
-        return endpoints.stream()
-                .allMatch(
-                        uri ->
-                                String.valueOf(uri.getHost())
-                                        .matches(".*\\.amazonaws\\.com(\\.cn)?"));
+        return endpoints.stream().allMatch(LookupSettings::isAmazon);
     }
 
     /** The worker's key for a task of its own account; null for any other task. */

@@ -13,22 +13,31 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Logins to registries: from a secret, or from Amazon's own registry. */
 final class RegistryLogins {
+    private static final Logger log = LoggerFactory.getLogger(RegistryLogins.class);
     private static final String ECR_TARGET =
             "AmazonEC2ContainerRegistry_V20150921.GetAuthorizationToken";
 
     private final LookupSettings settings;
     private final ExecutionRole role;
     private final AwsClient client;
+    private final WorkerAwsCredentials own;
     private final SecretStores stores;
 
     RegistryLogins(
-            LookupSettings settings, ExecutionRole role, AwsClient client, SecretStores stores) {
+            LookupSettings settings,
+            ExecutionRole role,
+            AwsClient client,
+            SecretStores stores,
+            WorkerAwsCredentials own) {
+        this.own = own;
         this.stores = stores;
         this.settings = settings;
         this.role = role;
@@ -44,15 +53,16 @@ final class RegistryLogins {
         EcrAuthData ecr = wanted.ecrAuthData();
         try {
             ExecutionRole.Key key = role.of(task);
+            if ("ecr".equals(wanted.type()) && ecr != null) {
+                return fromEcrOrNull(ecr, key);
+            }
             if (key == null) {
                 throw new IOException("unable to find execution role credentials");
             }
             if ("asm".equals(wanted.type()) && secret != null) {
                 return fromSecret(task, secret);
             }
-            if ("ecr".equals(wanted.type()) && ecr != null) {
-                return fromEcr(ecr, key);
-            }
+
             throw new IOException(
                     "registry authentication type %s is not supported".formatted(wanted.type()));
         } catch (IOException failure) {
@@ -104,12 +114,27 @@ final class RegistryLogins {
         return value;
     }
 
-    private RegistryLogin fromEcr(EcrAuthData wanted, ExecutionRole.Key key)
-            throws IOException, InterruptedException {
-        if (!Boolean.TRUE.equals(wanted.useExecutionRole())) {
-            throw new IOException("Amazon's registry needs a task execution role on this worker");
+    /** Null leaves the image to the engine's logins and to the cache. */
+    private @Nullable RegistryLogin fromEcrOrNull(
+            EcrAuthData wanted, ExecutionRole.@Nullable Key issued) throws InterruptedException {
+        try {
+            return fromEcr(wanted, Boolean.TRUE.equals(wanted.useExecutionRole()) ? issued : null);
+        } catch (IOException failure) {
+            log.atWarn()
+                    .addKeyValue("error", failure.getMessage())
+                    .log("no login from ECR, trying the engine's logins and a cached image");
+            return null;
         }
+    }
+
+    private RegistryLogin fromEcr(EcrAuthData wanted, ExecutionRole.@Nullable Key issued)
+            throws IOException, InterruptedException {
         String region = wanted.region() == null ? settings.region() : wanted.region();
+        URI endpoint = ecrEndpoint(wanted, region);
+        ExecutionRole.Key key = own.choose(issued, endpoint);
+        if (key == null) {
+            throw new IOException("the worker has no AWS credentials for " + endpoint.getHost());
+        }
         ObjectNode request = AcsJson.mapper().createObjectNode();
         if (wanted.registryId() != null) {
             request.putArray("registryIds").add(wanted.registryId());
@@ -118,7 +143,7 @@ final class RegistryLogins {
         try {
             answer =
                     client.call(
-                            ecrEndpoint(wanted, region),
+                            endpoint,
                             new AwsClient.Service("ecr", region),
                             ECR_TARGET,
                             request,

@@ -21,12 +21,15 @@ final class SecretStores {
     private final OwnInstallation installation;
     private final ExecutionRole role;
     private final AwsClient client;
+    private final WorkerAwsCredentials own;
 
     SecretStores(
             LookupSettings settings,
             OwnInstallation installation,
             ExecutionRole role,
-            AwsClient client) {
+            AwsClient client,
+            WorkerAwsCredentials own) {
+        this.own = own;
         this.settings = settings;
         this.installation = installation;
         this.role = role;
@@ -79,7 +82,7 @@ final class SecretStores {
             throw new IOException("unable to find execution role credentials");
         }
         if (external != null) {
-            return client.call(external, service, target, request, key);
+            return client.call(external, service, target, request, own.require(key, external));
         }
         List<URI> nodes = installation.endpoints();
         long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();

@@ -9,15 +9,18 @@ import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer.Exit;
+import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.InjectedEnvironment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -276,5 +279,52 @@ final class BrokenEngineTest {
 
         assertThat(next(AgentEvent.Failed.class).error()).startsWith("DockerTimeoutError: ");
         assertThat(events).isEmpty();
+    }
+
+    @Test
+    void anEventWithoutTheFieldsThatDocker29RemovedIsHandled() throws Exception {
+        connect(Duration.ofSeconds(5));
+        startRunning("c1", FIRST);
+        engineHas("c1", seen("c1", false, FIRST, FIRST, 3));
+        engine().on("GET /containers/json", FakeEngine.text(200, listed("c1", "running")));
+
+        engine().tell(event("c1", "die", 3).replace("\"status\":\"die\",\"id\":\"c1\",", ""));
+
+        assertThat(next(AgentEvent.Exited.class).exit().code()).isEqualTo(3);
+    }
+
+    @Test
+    void podmansNameConflictFindsTheContainerOfAnEarlierAttempt() throws Exception {
+        connect(Duration.ofSeconds(5));
+        engine().on(
+                        "POST /containers/create",
+                        FakeEngine.text(
+                                500,
+                                "{\"message\":\"container create: creating container storage: the container name is already in use by c1. You have to remove that container to be able to reuse that name: that name is already in use\"}"));
+        engineHas(ContainerNames.container(TASK, "web"), seen("c1", false, NEVER, NEVER, 0));
+
+        runtime().create(new AgentAction.Create(KEY, TASK, WEB));
+
+        assertThat(next(AgentEvent.Created.class).runtimeId()).isEqualTo("c1");
+    }
+
+    @Test
+    void theApiVersionIsNegotiatedAndFollowsAnUpgradeOfTheEngine() throws Exception {
+        List<String> paths = new CopyOnWriteArrayList<>();
+        var version = new AtomicReference<>("1.41");
+        engine().on(
+                        "GET /_ping",
+                        exchange -> {
+                            paths.add(exchange.getRequestURI().getPath());
+                            exchange.getResponseHeaders().set("Api-Version", version.get());
+                            FakeEngine.text(200, "OK").to(exchange);
+                        });
+        connect(Duration.ofSeconds(5));
+        version.set("1.100");
+
+        assertThat(runtime().healthy()).isTrue();
+        assertThat(runtime().healthy()).isTrue();
+
+        assertThat(paths).endsWith("/v1.41/_ping", "/v1.51/_ping");
     }
 }

@@ -42,6 +42,7 @@ final class DockerAwsLogsTest extends AwsLogsRuntimeTest {
     }
 
     @Test
+    @Tag("not-podman")
     void shipsTheOutputOfATerminal() throws InterruptedException {
         run("echo one; printf '%040000d\\n' 0; printf last", "{\"Tty\":true}", Map.of());
         await(AgentEvent.Exited.class);

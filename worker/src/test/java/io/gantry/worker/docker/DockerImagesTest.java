@@ -11,10 +11,12 @@ import io.gantry.common.net.TestRegistry;
 import io.gantry.worker.runtime.NamedFailureException;
 import io.gantry.worker.runtime.RegistryLogin;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -53,7 +55,7 @@ final class DockerImagesTest {
         try {
             client.removeImageCmd(image).withForce(true).exec();
         } catch (NotFoundException neverThere) {
-            assertThat(neverThere).hasMessageContaining("No such image");
+            assertThat(neverThere).hasMessageFindingMatch("No such image|image not known");
         }
     }
 
@@ -179,8 +181,8 @@ final class DockerImagesTest {
                         () ->
                                 images(PullBehavior.DEFAULT, settings(5, Duration.ofMinutes(1)))
                                         .provide(image, NO_LOGIN))
-                .hasMessageStartingWith(
-                        "CannotPullContainerError: Error response from daemon: manifest ")
+                .hasMessageStartingWith("CannotPullContainerError: Error response from daemon: ")
+                .hasMessageFindingMatch("manifest|not found")
                 .hasMessageNotContainingAny("Status 404", "{");
         assertThat(registry().manifestsAsked()).isLessThanOrEqualTo(2);
     }
@@ -208,10 +210,10 @@ final class DockerImagesTest {
 
         assertThatThrownBy(() -> pulls.provide(image, NO_LOGIN))
                 .hasMessageStartingWith("CannotPullContainerError: Error response from daemon: ")
-                .hasMessageContaining("no basic auth credentials");
+                .hasMessageFindingMatch("no basic auth credentials|unauthorized");
         assertThatThrownBy(
                         () -> pulls.provide(image, () -> new RegistryLogin("joe", "wrong", null)))
-                .hasMessageContaining("unauthorized");
+                .hasMessageFindingMatch("(?i)unauthorized|authentication required");
         assertThat(pulls.provide(image, () -> new RegistryLogin("joe", "hush", null)))
                 .isEqualTo(digest);
     }
@@ -325,5 +327,16 @@ final class DockerImagesTest {
                 .clean(() -> List.of(image), System.currentTimeMillis() + 1);
         assertThat(isHere(old)).isFalse();
         assertThat(isHere(image)).isTrue();
+    }
+
+    @Test
+    void aLocallyBuiltImageHasNoDigestToPin() throws Exception {
+        String image = image("built:1");
+        Files.writeString(directory.resolve("Dockerfile"), "FROM scratch\nCOPY file /\n");
+        Files.writeString(directory.resolve("file"), content);
+        client.buildImageCmd(directory.toFile()).withTags(Set.of(image)).start().awaitImageId();
+
+        assertThat(images(PullBehavior.DEFAULT).provide(image, NO_LOGIN)).isNull();
+        assertThat(images(PullBehavior.PREFER_CACHED).provide(image, NO_LOGIN)).isNull();
     }
 }

@@ -6,9 +6,7 @@ import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +20,7 @@ final class DockerOutputReaderTest {
 
     @Test
     @Timeout(60)
+    @Tag("not-podman")
     void aRotationOfTheLogFileLosesAndDoublesNothing() throws InterruptedException {
         String id =
                 engine.start(
@@ -34,7 +33,7 @@ final class DockerOutputReaderTest {
                 {"LogConfig":{"Type":"json-file","Config":{"max-size":"1m","max-file":"2"}}}"""))
                                         .build())
                         .runtimeId();
-        List<Integer> lines = new ArrayList<>();
+        var text = new StringBuilder();
         Map<Output, OutputReader.Position> positions = new HashMap<>();
         // As in the shipper, a second pass follows the container's exit.
         int passes = 0;
@@ -43,7 +42,7 @@ final class DockerOutputReaderTest {
                 while (!reader.ended()) {
                     OutputReader.Chunk chunk = reader.poll(Duration.ofSeconds(1));
                     if (chunk != null) {
-                        lines.add(Integer.valueOf(chunk.bytes().strip()));
+                        text.append(chunk.bytes());
                         positions.put(chunk.output(), chunk.end());
                     }
                 }
@@ -52,6 +51,7 @@ final class DockerOutputReaderTest {
                 assertThat(reconnect).hasMessageContaining("the engine");
             }
         }
-        assertThat(lines).isEqualTo(IntStream.rangeClosed(1, 20_000).boxed().toList());
+        assertThat(text.toString().lines().map(Integer::valueOf).toList())
+                .isEqualTo(IntStream.rangeClosed(1, 20_000).boxed().toList());
     }
 }

@@ -124,7 +124,7 @@ final class DockerRuntimeTest {
     }
 
     private <T extends AgentEvent> T next(Class<T> type) throws InterruptedException {
-        AgentEvent event = events.poll(20, TimeUnit.SECONDS);
+        AgentEvent event = events.poll(60, TimeUnit.SECONDS);
         assertThat(event).isInstanceOf(type);
         return type.cast(event);
     }
@@ -228,7 +228,8 @@ final class DockerRuntimeTest {
 
     @Test
     void anotherWorkerAdoptsOnlyItsOwn() throws Exception {
-        AcsContainer container = shell("web", "busybox sleep 2; exit 4").build();
+        AcsContainer container =
+                shell("web", "trap 'exit 4' TERM; busybox sleep 100 & wait").build();
         RuntimeFacts facts = run(container);
         runtime().close();
         runtime = newRuntime();
@@ -236,6 +237,9 @@ final class DockerRuntimeTest {
 
         assertThat(found.key()).isEqualTo(key(container));
         assertThat(found.facts()).isEqualTo(facts);
+        try (DockerClient client = DockerConnection.open()) {
+            client.killContainerCmd(facts.runtimeId()).withSignal("SIGTERM").exec();
+        }
         assertThat(next(AgentEvent.Exited.class).exit().code()).isEqualTo(4);
         try (DockerRuntime stranger =
                 DockerRuntime.connect(

@@ -162,7 +162,7 @@ final class DockerStreamsTest {
         client().startContainerCmd(id).exec();
         assertThatThrownBy(() -> streams().logs(id, ALL, new FakeEnd()))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("logging driver")
+                .hasMessageFindingMatch("log(ging)? driver")
                 .hasMessageNotContaining("{");
         assertThatThrownBy(() -> streams().logs("nonesuch", ALL, new FakeEnd()))
                 .hasMessage("The container has been removed from the machine.");

@@ -44,6 +44,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,11 +96,11 @@ final class EndpointsInContainersTest {
     private final Vertx vertx = Vertx.vertx();
     private final VertxTransport transport = new VertxTransport(vertx);
     private final CredentialStore credentials = new CredentialStore();
-    private final EndpointServer server = server(this::state, credentials);
+    private EndpointServer server = server(this::state, credentials);
     private final DockerRuntime runtime =
             DockerRuntime.connect(
                     new DockerSettings("test-" + UUID.randomUUID(), "demo", PullBehavior.DEFAULT),
-                    server::environment,
+                    (container, ofTask, address) -> server.environment(container, ofTask, address),
                     events::add);
     private AcsTask task = AcsTask.stop(arn);
     private volatile AgentState state = AgentState.EMPTY;
@@ -148,8 +149,13 @@ final class EndpointsInContainersTest {
     }
 
     private EndpointServer server(Supplier<AgentState> tasks, CredentialStore known) {
+        return server(tasks, known, true);
+    }
+
+    private EndpointServer server(
+            Supplier<AgentState> tasks, CredentialStore known, boolean linkLocal) {
         return new EndpointServer(
-                new EndpointSettings(freePort(), 0, true, Path.of("/run/gantry/endpoints")),
+                new EndpointSettings(freePort(), 0, linkLocal, Path.of("/run/gantry/endpoints")),
                 new EndpointParts(
                         "demo",
                         "eu-central-1",
@@ -303,5 +309,17 @@ final class EndpointsInContainersTest {
         assertThat(stats.path("blkio_stats").has("io_serviced_recursive")).isTrue();
         assertThat(stats.has("networks")).isEqualTo(networkMode.equals("bridge"));
         assertThat(stats.path("network_rate_stats").has("rx_bytes_per_sec")).isTrue();
+    }
+
+    @Test
+    void theFirstContainerIsAnsweredAtTheGatewayAddress(@TempDir Path output) throws Exception {
+        server.close();
+        server = server(this::state, credentials, false);
+        server.listen(vertx, runtime.workerAddresses());
+        run("bridge", output);
+        Files.writeString(output.resolve("begin"), "");
+
+        Engine.until("the first request has ended", () -> Files.exists(output.resolve("task")));
+        assertThat(Files.readString(output.resolve("container"))).contains(id());
     }
 }

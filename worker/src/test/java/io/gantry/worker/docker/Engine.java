@@ -98,19 +98,18 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
             client.inspectImageCmd(IMAGE).exec();
         } catch (NotFoundException missing) {
             Path context = Files.createTempDirectory("gantry-test-image");
-            Files.copy(Path.of("/bin/busybox"), context.resolve("busybox"));
-            Files.writeString(context.resolve("passwd"), "app:x:1234:1235::/home:/bin/sh\n");
-            Files.writeString(
-                    context.resolve("Dockerfile"),
+            // No RUN instruction, which not every engine under test can execute.
+            String script =
                     """
-                    FROM scratch
-                    COPY busybox /bin/busybox
-                    COPY passwd /etc/passwd
-                    ENV PATH=/bin
-                    RUN ["/bin/busybox", "mkdir", "-p", "/tmp", "/data", "/home"]
-                    RUN ["/bin/busybox", "--install", "-s", "/bin"]
-                    CMD ["sh"]
-                    """);
+                    mkdir -p root/bin root/etc root/tmp root/data root/home && cp /bin/busybox root/bin
+                    for name in $(/bin/busybox --list); do [ -e root/bin/$name ] || ln -s busybox root/bin/$name; done
+                    echo app:x:1234:1235::/home:/bin/sh >root/etc/passwd
+                    tar -C root -cf root.tar . && rm -r root
+                    printf 'FROM scratch\\nADD root.tar /\\nENV PATH=/bin\\nCMD ["sh"]\\n' >Dockerfile
+                    """;
+            Process tar =
+                    new ProcessBuilder("sh", "-ec", script).directory(context.toFile()).start();
+            assertThat(tar.waitFor()).isZero();
             try (BuildImageResultCallback result = new BuildImageResultCallback()) {
                 client.buildImageCmd(context.toFile()).withTags(Set.of(IMAGE)).exec(result);
                 assertThat(result.awaitImageId()).isNotEmpty();

@@ -69,7 +69,9 @@ final class HealthTest {
                                         "[\"CMD-SHELL\",\"exit 1\"]",
                                         ",\"Retries\":1,\"StartPeriod\":60" + SECOND.substring(1)))
                         .runtimeId();
-        Engine.until("it was asked twice", () -> Check.present(health(id).getLog(), id).size() > 1);
+        Engine.until(
+                "it was asked twice",
+                () -> health(id).getLog() != null && health(id).getLog().size() > 1);
 
         assertThat(health(id).getStatus()).isEqualTo("starting");
     }

@@ -9,11 +9,13 @@ import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsContainerBuilder;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.core.AgentAction;
+import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.RuntimeFacts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -186,5 +188,23 @@ final class NamespacesTest {
                         .build();
 
         assertThat(engine.output(with)).containsAnyOf("init", "tini", "catatonit");
+    }
+
+    @Test
+    void containersCreatedAtTheSameTimeShareOnePauseContainer() throws Exception {
+        AcsContainer[] containers =
+                IntStream.range(0, 6)
+                        .mapToObj(i -> staying("c" + i).build())
+                        .toArray(AcsContainer[]::new);
+        AcsTask task = engine.task(containers).pidMode("task").build();
+
+        for (AcsContainer container : containers) {
+            engine.runtime().create(new AgentAction.Create(engine.key(container), task, container));
+        }
+
+        for (AcsContainer container : containers) {
+            engine.next(AgentEvent.Created.class, one -> one.key().equals(engine.key(container)));
+        }
+        assertThat(pauses()).hasSize(1);
     }
 }

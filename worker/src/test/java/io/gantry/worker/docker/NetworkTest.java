@@ -309,4 +309,20 @@ final class NetworkTest {
                                 .strip())
                 .isEqualTo("77");
     }
+
+    @Test
+    void aRestartPolicyKeepsTheDynamicHostPort() throws Exception {
+        AcsContainer container =
+                shell("web", serve(80))
+                        .portMappings(ports(new PortMapping(80, 0, null, "tcp")))
+                        .restartPolicy(new AcsContainer.RestartPolicy(true, List.of(), 60))
+                        .build();
+        RuntimeFacts first = engine.start(container);
+        engine.client().killContainerCmd(first.runtimeId()).exec();
+        engine.exited(container);
+        engine.runtime().start(new AgentAction.Start(engine.key(container), first.runtimeId()));
+
+        assertThat(ipv4(engine.next(AgentEvent.Started.class).facts())).isEqualTo(ipv4(first));
+        Engine.until("it answers", () -> said(ipv4(first).getFirst().hostPort()).equals("port 80"));
+    }
 }

@@ -139,4 +139,22 @@ final class FenceTest {
             await(() -> !Files.exists(directory.resolve("guard")));
         }
     }
+
+    @Test
+    void releasingAFenceStopsItsGuard() throws IOException {
+        BootTime real = BootTime.ofMachine();
+        Fence fence = new FileFence(directory, real, Guard.shell(directory));
+        fence.renew(real.centis());
+        fence.cover("t.web", 3_600_000, "process /nowhere");
+        ProcessHandle guard =
+                ProcessHandle.of(
+                                Long.parseLong(
+                                        Files.readString(directory.resolve("guard")).strip()))
+                        .orElseThrow();
+
+        FileFence.release(directory);
+
+        await(() -> !guard.isAlive());
+        assertThat(directory.resolve("tasks")).isEmptyDirectory();
+    }
 }

@@ -18,10 +18,12 @@ import io.gantry.worker.runtime.NamedFailureException;
 import io.gantry.worker.runtime.RegistryLogin;
 import io.gantry.worker.session.AccessKey;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -32,6 +34,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.core.exception.SdkClientException;
 
 final class LookupsTest {
     private static final String SECRET_ARN =
@@ -41,6 +47,7 @@ final class LookupsTest {
 
     @TempDir Path directory;
     private final Map<String, RoleCredentials> pushed = new ConcurrentHashMap<>();
+    private final List<AwsCredentialsProvider> chain = new ArrayList<>();
     private @Nullable FakeAws aws;
 
     @BeforeEach
@@ -66,14 +73,17 @@ final class LookupsTest {
         LookupSettings settings =
                 new LookupSettings(
                         "us-east-1", aws().uri(), aws().uri(), aws().uri(), List.of(directory));
+        var installation =
+                new OwnInstallation(
+                        List.of(URI.create("http://127.0.0.1:1")),
+                        () -> new AccessKey("GANTRYKEY", "unused", null),
+                        () -> null);
         return new Lookups(
                 settings,
-                new OwnInstallation(
-                        List.of(aws().uri()),
-                        () -> new AccessKey("unused", "unused", null),
-                        () -> null),
+                installation,
                 new ExecutionRole(pushed::get, Duration.ofMillis(300)),
-                new AwsClient());
+                new AwsClient(),
+                new WorkerAwsCredentials(installation, () -> chain));
     }
 
     private static AcsContainerBuilder web() {
@@ -288,13 +298,72 @@ final class LookupsTest {
                                         new EcrAuthData("1", "us-west-2", null, true),
                                         null)))
                 .isEqualTo(new RegistryLogin("AWS", "abc", "https://1.dkr.ecr"));
+        assertThat(
+                        login(
+                                new RegistryAuthentication(
+                                        "ecr",
+                                        new EcrAuthData("1", "us-west-2", null, false),
+                                        null)))
+                .as("left to the engine's logins")
+                .isNull();
+    }
+
+    @Test
+    void servicesOutsideTheInstallationGetTheWorkersOwnCredentials() throws Exception {
+        pushed.put("id1", key("issued by Gantry"));
+        chain.add(
+                () -> {
+                    throw SdkClientException.create("nothing here");
+                });
+        chain.add(() -> AwsBasicCredentials.create("GANTRYKEY", "unused"));
+        chain.add(() -> AwsSessionCredentials.create(FakeAws.KEY, FakeAws.SECRET, FakeAws.TOKEN));
+        aws().on("/bucket/a.env", 200, "A=1")
+                .on(
+                        "secretsmanager.GetSecretValue",
+                        200,
+                        "{\"SecretString\":\"{\\\"username\\\":\\\"joe\\\",\\\"password\\\":\\\"p\\\"}\"}")
+                .on(
+                        "AmazonEC2ContainerRegistry_V20150921.GetAuthorizationToken",
+                        200,
+                        "{\"authorizationData\":[{\"authorizationToken\":\"QVdTOmFiYw==\"}]}");
+
+        assertThat(variables(WITHOUT_KEYS, "arn:aws:s3:::bucket/a.env")).containsEntry("A", "1");
+        assertThat(loginBySecret()).isEqualTo(new RegistryLogin("joe", "p", null));
+        assertThat(
+                        login(
+                                new RegistryAuthentication(
+                                        "ecr",
+                                        new EcrAuthData("1", "us-west-2", null, false),
+                                        null)))
+                .isEqualTo(new RegistryLogin("AWS", "abc", null));
+    }
+
+    @Test
+    void anErrorOfEcrLeavesTheImageToTheEngine() throws Exception {
+        assertThat(
+                        login(
+                                new RegistryAuthentication(
+                                        "ecr",
+                                        new EcrAuthData("1", "us-west-2", null, true),
+                                        null)))
+                .isNull();
+    }
+
+    @Test
+    void aKeyThatGantryIssuedIsNeverChosenForAws() {
+        var installation =
+                new OwnInstallation(
+                        List.of(aws().uri()),
+                        () -> new AccessKey("GANTRYKEY", "unused", null),
+                        () -> null);
+        var own = new WorkerAwsCredentials(installation, List::of);
+
         assertThatThrownBy(
                         () ->
-                                login(
-                                        new RegistryAuthentication(
-                                                "ecr",
-                                                new EcrAuthData("1", "us-west-2", null, false),
-                                                null)))
-                .hasMessageContaining("needs a task execution role");
+                                own.require(
+                                        new ExecutionRole.Key("issued", "secret", null),
+                                        URI.create("https://s3.us-east-1.amazonaws.com")))
+                .hasMessageStartingWith(
+                        "the worker has no AWS credentials for s3.us-east-1.amazonaws.com");
     }
 }

@@ -1,0 +1,23 @@
+package io.gantry.worker.docker;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.model.VersionComponent;
+import java.util.List;
+
+/** The engines whose behaviour differs behind the same API. */
+enum EngineKind {
+    DOCKER,
+    /** Docker with the containerd image store. */
+    DOCKER_CONTAINERD,
+    PODMAN;
+
+    static EngineKind of(DockerClient client) {
+        List<VersionComponent> components = client.versionCmd().exec().getComponents();
+        if (components != null
+                && components.stream().anyMatch(one -> "Podman Engine".equals(one.getName()))) {
+            return PODMAN;
+        }
+        String storage = String.valueOf(client.infoCmd().exec().getDriverStatuses());
+        return storage.contains("io.containerd.snapshotter") ? DOCKER_CONTAINERD : DOCKER;
+    }
+}
