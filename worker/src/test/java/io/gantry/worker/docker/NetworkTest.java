@@ -236,6 +236,7 @@ final class NetworkTest {
     }
 
     @Test
+    @Tag("not-podman")
     void anotherContainerIsReachedByItsLink() throws Exception {
         AcsContainer server = shell("db", serve(80)).build();
         AcsContainer client =
