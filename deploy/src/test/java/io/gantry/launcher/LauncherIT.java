@@ -6,6 +6,7 @@ import io.gantry.common.net.TestPorts;
 import io.gantry.launcher.Installation.EngineKind;
 import io.gantry.system.GantryScript;
 import io.gantry.system.GantryScript.Result;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -75,7 +76,9 @@ final class LauncherIT {
 
         assertThat(gantry("up").output()).contains("all processes run already");
         List<String> agents = agents(installation);
+        assertThat(guards()).isNotEmpty();
         Result down = gantry("down");
+        assertThat(guards()).isEmpty();
         assertThat(down.code()).as(down.output()).isZero();
         assertNothingIsLeft(installation, replies, agents);
     }
@@ -147,6 +150,19 @@ final class LauncherIT {
             assertThat(help.output()).contains("Usage: gantry " + command);
         }
         assertThat(gantry("nonsense").code()).isEqualTo(2);
+    }
+
+    private List<Long> guards() {
+        return ProcessHandle.allProcesses().map(ProcessHandle::pid).filter(this::isGuard).toList();
+    }
+
+    private boolean isGuard(long pid) {
+        try {
+            return Files.readString(Path.of("/proc/" + pid + "/cmdline"))
+                    .contains("gantry-guard\0" + home);
+        } catch (IOException gone) {
+            return false;
+        }
     }
 
     private Result gantry(String... arguments) throws Exception {
