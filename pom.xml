@@ -44,7 +44,9 @@
         <jackson2.version>2.21.6</jackson2.version>
         <jackson.version>3.1.4</jackson.version>
         <jspecify.version>1.0.0</jspecify.version>
+        <bouncycastle.version>1.82</bouncycastle.version>
         <logback.version>1.5.38</logback.version>
+        <nimbus.version>10.10</nimbus.version>
         <picocli.version>4.7.7</picocli.version>
         <ratis.version>3.3.0</ratis.version>
         <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
@@ -102,6 +104,16 @@
                 <version>${project.version}</version>
             </dependency>
 
+            <dependency>
+                <groupId>org.bouncycastle</groupId>
+                <artifactId>bcpkix-jdk18on</artifactId>
+                <version>${bouncycastle.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.nimbusds</groupId>
+                <artifactId>nimbus-jose-jwt</artifactId>
+                <version>${nimbus.version}</version>
+            </dependency>
             <dependency>
                 <groupId>com.google.re2j</groupId>
                 <artifactId>re2j</artifactId>
@@ -169,6 +181,25 @@
             <dependency>
                 <groupId>software.amazon.awssdk</groupId>
                 <artifactId>ssm</artifactId>
+                <version>${awssdk.version}</version>
+                <exclusions>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>netty-nio-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache5-client</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>software.amazon.awssdk</groupId>
+                <artifactId>iam</artifactId>
                 <version>${awssdk.version}</version>
                 <exclusions>
                     <exclusion>

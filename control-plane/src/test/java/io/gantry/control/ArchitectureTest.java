@@ -30,6 +30,7 @@ class ArchitectureTest {
         "..control.kernel.state..",
         "..control.kernel.resource..",
         "..control.aws.core..",
+        "..control.aws.policy..",
         "..control.services.*.core.."
     };
 

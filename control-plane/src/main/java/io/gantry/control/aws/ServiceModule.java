@@ -9,6 +9,11 @@ public interface ServiceModule {
     /** The operations. APIs of different modules with the same signing name are merged. */
     List<Api> apis();
 
+    /** The permissions that each of the operations needs. */
+    default Permissions permissions() {
+        return new Permissions();
+    }
+
     /** The controllers of the home account and region. */
     default List<Controller> controllers() {
         return List.of();

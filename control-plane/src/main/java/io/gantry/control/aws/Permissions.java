@@ -1,0 +1,85 @@
+package io.gantry.control.aws;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.model.Arn;
+import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.State;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
+
+/**
+ * Declares which permissions each operation of a service needs. An undeclared operation is denied.
+ */
+public final class Permissions {
+    /**
+     * What a declaration may use. The request is not validated yet, so any member can be null.
+     *
+     * @param state of the caller's account and region
+     * @param action the operation's own action, such as {@code ecs:RunTask}
+     */
+    public record Scope(State state, AccountRegion region, String action) {
+        /** The operation's own action on a resource. */
+        public Permission on(String resource) {
+            return Permission.of(action, resource);
+        }
+
+        /** The ARN of a resource in the caller's account and region. */
+        public String arn(String service, String resource) {
+            return new Arn(service, region.region(), region.account(), resource).toString();
+        }
+    }
+
+    private final Map<Class<?>, BiFunction<Scope, SdkPojo, List<Permission>>> byRequest =
+            new HashMap<>();
+
+    /** Declares an operation that needs all the permissions that a function returns. */
+    public <Q extends SdkPojo> Permissions all(
+            Class<Q> type, BiFunction<Scope, Q, List<Permission>> needs) {
+        Check.that(
+                byRequest.put(type, (scope, request) -> needs.apply(scope, type.cast(request)))
+                        == null,
+                type);
+        return this;
+    }
+
+    /** Declares an operation that needs one permission. */
+    public <Q extends SdkPojo> Permissions one(
+            Class<Q> type, BiFunction<Scope, Q, Permission> needs) {
+        return all(type, (scope, request) -> List.of(needs.apply(scope, request)));
+    }
+
+    /** Declares operations whose actions have no resource. */
+    @SafeVarargs
+    public final Permissions withoutResource(Class<? extends SdkPojo>... types) {
+        for (Class<? extends SdkPojo> type : types) {
+            one(type, (scope, _) -> scope.on(Permission.ANY_RESOURCE));
+        }
+        return this;
+    }
+
+    /** Adds the declarations of another module. */
+    public Permissions include(Permissions other) {
+        other.byRequest.forEach(
+                (type, needs) -> Check.that(byRequest.put(type, needs) == null, type));
+        return this;
+    }
+
+    public boolean declares(Class<?> type) {
+        return byRequest.containsKey(type);
+    }
+
+    /** What a request needs; null if its operation is undeclared. Never empty. */
+    public @Nullable List<Permission> of(Scope scope, SdkPojo request) {
+        var declared = byRequest.get(request.getClass());
+        if (declared == null) {
+            return null;
+        }
+        List<Permission> needed = declared.apply(scope, request);
+        return needed.isEmpty() ? List.of(scope.on(Permission.ANY_RESOURCE)) : needed;
+    }
+}

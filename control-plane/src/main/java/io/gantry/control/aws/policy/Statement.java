@@ -1,0 +1,78 @@
+package io.gantry.control.aws.policy;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A statement of a policy. */
+public final class Statement {
+    /**
+     * The values of an element, such as {@code Action}, or of its negation, such as {@code
+     * NotAction}.
+     */
+    record Element<T>(List<T> values, boolean negated) {
+        boolean matches(Predicate<T> test) {
+            for (T value : values) {
+                if (test.test(value)) {
+                    return !negated;
+                }
+            }
+            return negated;
+        }
+    }
+
+    private final String id;
+    private final boolean allows;
+    private final Element<Template> actions;
+    private final @Nullable Element<Template> resources;
+    private final @Nullable Element<String> principals;
+    private final List<Condition> conditions;
+
+    Statement(
+            String id,
+            boolean allows,
+            Element<Template> actions,
+            @Nullable Element<Template> resources,
+            @Nullable Element<String> principals,
+            List<Condition> conditions) {
+        this.id = id;
+        this.allows = allows;
+        this.actions = actions;
+        this.resources = resources;
+        this.principals = principals;
+        this.conditions = conditions;
+    }
+
+    /** Its {@code Sid}, or else its position, counted from 1. */
+    public String id() {
+        return id;
+    }
+
+    public boolean allows() {
+        return allows;
+    }
+
+    /** The condition keys that it tests. */
+    public List<String> conditionKeys() {
+        return conditions.stream().map(Condition::key).toList();
+    }
+
+    /** Whether it is about a request, whoever sent it. */
+    boolean covers(String lowerCaseAction, Permission request) {
+        return actions.matches(action -> action.matches(lowerCaseAction, request))
+                && (resources == null
+                        || resources.matches(
+                                resource -> resource.matchesArn(request.resource(), request)))
+                && conditions.stream().allMatch(condition -> condition.holds(request));
+    }
+
+    /**
+     * Whether it applies to a principal with one of these names; see {@link
+     * PolicySet.ResourcePolicy}.
+     */
+    boolean appliesTo(Set<String> names) {
+        return principals == null
+                || principals.matches(name -> name.equals("*") || names.contains(name));
+    }
+}

@@ -1,0 +1,167 @@
+package io.gantry.control.aws.policy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** A text of a policy, with wildcards and policy variables. */
+final class Template {
+    /** Wildcards are negative, so that no character of a variable's value can be one. */
+    private static final int ANY_RUN = -1;
+
+    private static final int ANY_ONE = -2;
+    private static final int ARN_SEPARATORS = 5;
+
+    private sealed interface Part {}
+
+    private record Pattern(String text) implements Part {}
+
+    private record Literal(String text) implements Part {}
+
+    private record Variable(String key, @Nullable String fallback) implements Part {}
+
+    private final List<Part> parts;
+
+    /** The pattern if it has no variables. */
+    private final int @Nullable [] constant;
+
+    private Template(List<Part> parts) {
+        this.parts = parts;
+        boolean variable = parts.stream().anyMatch(Variable.class::isInstance);
+        this.constant = variable ? null : expand(parts, Permission.of("", ""));
+    }
+
+    /** Parses a text; only documents of version 2012-10-17 have {@code variables}. */
+    static Template parse(String text, boolean variables) {
+        var parts = new ArrayList<Part>();
+        int from = 0;
+        while (variables) {
+            int open = text.indexOf("${", from);
+            int close = open < 0 ? -1 : text.indexOf('}', open);
+            if (close < 0) {
+                break;
+            }
+            parts.add(new Pattern(text.substring(from, open)));
+            parts.add(variable(text.substring(open + 2, close)));
+            from = close + 1;
+        }
+        parts.add(new Pattern(text.substring(from)));
+        return new Template(parts);
+    }
+
+    private static Part variable(String inside) {
+        if (Set.of("*", "?", "$").contains(inside)) {
+            return new Literal(inside);
+        }
+        int comma = inside.indexOf(',');
+        if (comma < 0) {
+            return new Variable(inside.strip(), null);
+        }
+        String quoted = inside.substring(comma + 1).strip();
+        if (quoted.length() < 2 || !quoted.startsWith("'") || !quoted.endsWith("'")) {
+            throw new MalformedPolicyException(
+                    "The default value of a policy variable must be in single quotes: " + inside);
+        }
+        return new Variable(
+                inside.substring(0, comma).strip(), quoted.substring(1, quoted.length() - 1));
+    }
+
+    private static int @Nullable [] expand(List<Part> parts, Permission request) {
+        var pattern = IntStream.builder();
+        for (Part part : parts) {
+            switch (part) {
+                case Pattern(String text) ->
+                        text.chars()
+                                .map(c -> c == '*' ? ANY_RUN : c == '?' ? ANY_ONE : c)
+                                .forEach(pattern);
+                case Literal(String text) -> text.chars().forEach(pattern);
+                case Variable(String key, String fallback) -> {
+                    List<String> values = request.valuesOf(key);
+                    String value = values.size() == 1 ? values.getFirst() : fallback;
+                    if (value == null) {
+                        return null;
+                    }
+                    value.chars().forEach(pattern);
+                }
+            }
+        }
+        return pattern.build().toArray();
+    }
+
+    private int @Nullable [] expand(Permission request) {
+        return constant != null ? constant : expand(parts, request);
+    }
+
+    /** The text with its variables replaced; null if the request lacks one. */
+    @Nullable String text(Permission request) {
+        int[] pattern = expand(request);
+        if (pattern == null) {
+            return null;
+        }
+        var text = new StringBuilder(pattern.length);
+        for (int c : pattern) {
+            text.append(c == ANY_RUN ? '*' : c == ANY_ONE ? '?' : (char) c);
+        }
+        return text.toString();
+    }
+
+    /** Whether a text matches. Nothing matches if the request lacks a variable. */
+    boolean matches(String text, Permission request) {
+        int[] pattern = expand(request);
+        return pattern != null && matches(pattern, 0, pattern.length, text);
+    }
+
+    /** Matches each of an ARN's six fields separately; a pattern's last field takes the rest. */
+    boolean matchesArn(String arn, Permission request) {
+        int[] pattern = expand(request);
+        if (pattern == null) {
+            return false;
+        }
+        int start = 0;
+        int from = 0;
+        for (int at = 0, fields = 0; at < pattern.length && fields < ARN_SEPARATORS; at++) {
+            if (pattern[at] == ':') {
+                int colon = arn.indexOf(':', from);
+                if (colon < 0 || !matches(pattern, start, at, arn.substring(from, colon))) {
+                    return false;
+                }
+                start = at + 1;
+                from = colon + 1;
+                fields++;
+            }
+        }
+        return matches(pattern, start, pattern.length, arn.substring(from));
+    }
+
+    /**
+     * Backtracks only to the latest {@code *}, so the cost is at most the product of the lengths.
+     */
+    private static boolean matches(int[] pattern, int start, int end, String text) {
+        int at = start;
+        int run = -1;
+        int runEnd = 0;
+        for (int i = 0; i < text.length(); ) {
+            if (at < end && pattern[at] == ANY_RUN) {
+                run = at++;
+                runEnd = i;
+                if (at == end) {
+                    return true;
+                }
+            } else if (at < end && (pattern[at] == ANY_ONE || pattern[at] == text.charAt(i))) {
+                at++;
+                i++;
+            } else if (run >= 0) {
+                at = run + 1;
+                i = ++runEnd;
+            } else {
+                return false;
+            }
+        }
+        while (at < end && pattern[at] == ANY_RUN) {
+            at++;
+        }
+        return at == end;
+    }
+}

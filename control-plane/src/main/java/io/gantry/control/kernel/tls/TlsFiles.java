@@ -1,0 +1,87 @@
+package io.gantry.control.kernel.tls;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores a node's certificate authority and mode, which it needs before it can read the log.
+ *
+ * @param directory {@code tls} in the node's data directory
+ */
+public record TlsFiles(Path directory) {
+    public static TlsFiles in(Path dataDirectory) {
+        return new TlsFiles(dataDirectory.resolve("tls"));
+    }
+
+    /** The authority's certificate, which clients need. */
+    public Path certificate() {
+        return directory.resolve("ca.pem");
+    }
+
+    private Path secret() {
+        return directory.resolve("ca-key.pem");
+    }
+
+    private Path mode() {
+        return directory.resolve("mode");
+    }
+
+    /** The authority; null if the node has none. */
+    public @Nullable CertificateAuthority readAuthority() throws IOException {
+        try {
+            return Files.exists(secret())
+                    ? CertificateAuthority.parse(Files.readString(secret()))
+                    : null;
+        } catch (IOException unreadable) {
+            throw new IOException(
+                    "%s cannot be read (%s); copy it from another node"
+                            .formatted(secret(), unreadable.getMessage()),
+                    unreadable);
+        }
+    }
+
+    public TlsMode readMode() throws IOException {
+        if (!Files.exists(mode())) {
+            return TlsMode.OFF;
+        }
+        try {
+            return TlsMode.valueOf(
+                    Files.readString(mode())
+                            .replace("\uFEFF", "")
+                            .strip()
+                            .toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException unknown) {
+            throw new IOException(mode() + " must hold OFF, ACCEPT, PREFER or REQUIRE", unknown);
+        }
+    }
+
+    public void write(CertificateAuthority authority) throws IOException {
+        replace(certificate(), authority.toPem());
+        replace(secret(), authority.toSecretPem());
+    }
+
+    public void write(TlsMode mode) throws IOException {
+        replace(mode(), mode.name() + '\n');
+    }
+
+    private void replace(Path file, String text) throws IOException {
+        Files.createDirectories(directory);
+        // Temporary files are created with mode 600.
+        Path fresh = Files.writeString(Files.createTempFile(directory, "tls", ".new"), text);
+        fsync(fresh);
+        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        fsync(directory);
+    }
+
+    private static void fsync(Path file) throws IOException {
+        try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+}
