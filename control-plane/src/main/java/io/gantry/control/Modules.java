@@ -13,6 +13,7 @@ import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.instance.Ec2Instances;
 import io.gantry.control.services.ecs.core.transition.EcsState;
+import io.gantry.control.services.iam.core.IamState;
 import io.gantry.control.services.logs.LogsModule;
 import io.gantry.control.services.logs.core.LogsState;
 import io.gantry.control.services.secretsmanager.SecretsManagerModule;
@@ -35,6 +36,7 @@ public final class Modules implements Schema.Source {
         EncryptedValues.declare(schema);
         SsmState.declare(schema);
         SecretsState.declare(schema);
+        IamState.declare(schema);
     }
 
     /** Creates the services of a node. */

@@ -39,7 +39,8 @@ class ArchitectureTest {
             List.of(
                     List.of("codedeploy"),
                     List.of("ecs"),
-                    List.of("ec2", "logs", "secretsmanager", "ssm", "sts"));
+                    List.of("ec2", "logs", "secretsmanager", "ssm", "sts"),
+                    List.of("iam"));
 
     static Stream<ArchRule> rules() {
         return Stream.of(

@@ -1,5 +1,6 @@
 package io.gantry.control.aws;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.auth.Callers;
@@ -14,10 +15,23 @@ import software.amazon.awssdk.core.SdkPojo;
 public final class Operations {
     private final NodeContext node;
     private final Api api;
+    private final boolean global;
 
     public Operations(NodeContext node, Api api) {
+        this(node, api, false);
+    }
+
+    private Operations(NodeContext node, Api api, boolean global) {
         this.node = node;
         this.api = api;
+        this.global = global;
+    }
+
+    /**
+     * For a service without regions: every request uses the caller's account in the home region.
+     */
+    public static Operations global(NodeContext node, Api api) {
+        return new Operations(node, api, true);
     }
 
     public Api api() {
@@ -69,6 +83,10 @@ public final class Operations {
                 (caller, request) -> {
                     State root = foundedState(caller);
                     AccountRegion region = Callers.namespace(root, caller.identity());
+                    if (global) {
+                        String home = Check.present(root.realm(), "realm").region();
+                        region = new AccountRegion(home, region.account());
+                    }
                     LogAccess.Target target =
                             root.isHome(region)
                                     ? target(node.commands(), node.replica())
