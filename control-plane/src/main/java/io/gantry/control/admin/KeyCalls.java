@@ -11,6 +11,7 @@ import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorRefused;
 import io.gantry.control.operator.SensitiveCall;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -28,13 +29,16 @@ import tools.jackson.databind.node.ObjectNode;
 public record KeyCalls(Replica replica, CommandLog commands, RandomGenerator random) {
 
     public Map<String, OperatorCall> byName() {
-        return Map.of(
-                "create-key",
-                new SensitiveCall(this::create, Set.of("id", "account")),
-                "list-keys",
-                this::list,
-                "delete-key",
-                this::delete);
+        var calls = new HashMap<>(new WorkerKeyCalls(replica, commands, random).byName());
+        calls.putAll(
+                Map.<String, OperatorCall>of(
+                        "create-key",
+                        new SensitiveCall(this::create, Set.of("id", "account")),
+                        "list-keys",
+                        this::list,
+                        "delete-key",
+                        this::delete));
+        return calls;
     }
 
     private JsonNode create(JsonNode request) {

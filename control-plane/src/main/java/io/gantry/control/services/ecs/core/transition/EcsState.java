@@ -21,6 +21,7 @@ public final class EcsState {
 
     public static void declare(Schema.Builder schema) {
         EcsTables.declare(schema);
+        WorkerKeyEdits.declare(schema);
         schema.reply("registered", EcsReply.Registered.class)
                 .reply("worker", EcsReply.WorkerRegistered.class)
                 .reply("conflict", EcsReply.Conflict.class)
