@@ -66,6 +66,18 @@ data-dir: /var/lib/gantry/control-plane
 #object-store-access-key: KEY
 #object-store-secret-key: SECRET
 
+# Limits; see docs/limits.md. The first four follow the heap; these are their values for 512 MiB.
+#request-budget: 32m
+#max-connections: 4096
+#max-websockets: 32768
+#state-budget: 128m
+#request-timeout: 60s
+#quotas: [clusters=10000, regions=50]
+#outbound-allow: [10.8.0.0/16]
+#outbound-deny: [10.0.0.0/8]
+#outbound-max-response: 64k
+#outbound-max-calls: 512
+
 # Workers that are silent: from 5s to 10m until one counts as disconnected; from 10s to 24h, or
 # never, until it counts as lost and its service tasks are replaced; and what becomes of those when it
 # is back: stop-returned, they ended before others were started, or keep-returned, they go on

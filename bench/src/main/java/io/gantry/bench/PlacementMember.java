@@ -9,6 +9,8 @@ import io.gantry.control.NodeLogic;
 import io.gantry.control.NodeLogic.Choices;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.crypto.Keyring;
+import io.gantry.control.http.OutboundClient;
+import io.gantry.control.http.OutboundPolicy;
 import io.gantry.control.kernel.live.HazelcastLiveStore;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.raft.RaftNode;
@@ -68,7 +70,8 @@ final class PlacementMember {
                 var leader = new LoopThread("leader");
                 var patrol = new LoopThread("patrol");
                 var sessions = new LoopThread("sessions");
-                var webhooks = new HttpWebhooks()) {
+                var outbound = new OutboundClient(OutboundPolicy.DEFAULT, List::of)) {
+            var webhooks = new HttpWebhooks(outbound);
             store.join();
             var random = new SecureRandom();
             var context =

@@ -71,6 +71,8 @@ final class Scratch implements AutoCloseable {
         }
         // It is told all that it needs; the rest is about another installation.
         builder.environment().keySet().removeIf(variable -> variable.startsWith("GANTRY_"));
+        // Benchmarks size the heap for their load themselves.
+        builder.environment().put("GANTRY_STATE_BUDGET", "1000g");
         Process process = builder.start();
         processes.add(process);
         return process;

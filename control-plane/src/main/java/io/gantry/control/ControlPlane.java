@@ -28,6 +28,8 @@ import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.gate.FaultGate;
 import io.gantry.control.events.EventLog;
 import io.gantry.control.http.HttpServer;
+import io.gantry.control.http.OutboundClient;
+import io.gantry.control.kernel.budget.StateBudget;
 import io.gantry.control.kernel.live.HazelcastLiveStore;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
@@ -58,9 +60,11 @@ import io.gantry.control.services.ecs.stream.DataChannels;
 import io.gantry.control.services.ecs.stream.SessionMessenger;
 import io.gantry.control.services.ecs.stream.Streams;
 import io.gantry.control.services.logs.controller.LogMaintenance;
+import io.gantry.control.services.logs.core.LogsState;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,6 +77,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,7 +137,15 @@ public final class ControlPlane implements AutoCloseable {
         LoopThread patrolLoop = closing.on(new LoopThread("patrol"));
         LoopThread sessionLoop = closing.on(new LoopThread("sessions"));
         var metrics = new Metrics();
-        CommandLog commands = metrics.metered(raft, clock);
+        var commands =
+                new StateBudget(
+                        metrics.metered(raft, clock),
+                        raft::state,
+                        config.limits().stateBudgetBytes(),
+                        Set.of(LogsState.STREAMS.name(), LogsState.SEGMENTS.name(), "logs.usage"));
+        closing.on(commands.startMeasuring());
+        var outbound =
+                closing.on(new OutboundClient(config.limits().outbound(), () -> ports(raft)));
         var credentials = new RootCredentials(config.rootCredentials());
         var peerClient = closing.on(new PeerClient());
         var peerCalls = new PeerCalls(raft, config.node(), peerClient);
@@ -166,7 +179,7 @@ public final class ControlPlane implements AutoCloseable {
                                 config.policy(),
                                 new EcsModule.Settings(
                                         endpoints(config.publicUrl()),
-                                        closing.on(new HttpWebhooks()),
+                                        new HttpWebhooks(outbound),
                                         new HookTargets(config.functions()))));
         Sessions sessions = logic.ecs().sessions();
 
@@ -259,7 +272,8 @@ public final class ControlPlane implements AutoCloseable {
                                         operatorCalls,
                                         downloads,
                                         audit::answered),
-                                virtualThreads));
+                                virtualThreads,
+                                config.limits().http()));
         closing.on(events::endStreams);
         closing.on(() -> sessions.closeAll("the node is closing"));
         closing.on(streams);
@@ -307,6 +321,19 @@ public final class ControlPlane implements AutoCloseable {
         calls.put("drain", new RegionalCall(raft, commands, (_, own) -> new DrainWorker(own)));
         calls.putAll(new KeyCalls(raft, commands, random).byName());
         return calls;
+    }
+
+    /** The API, Raft and live-store ports of all members. */
+    private static List<InetSocketAddress> ports(RaftNode raft) {
+        return raft.membership().peers().stream()
+                .flatMap(
+                        peer ->
+                                IntStream.rangeClosed(peer.port() - 1, peer.port() + 1)
+                                        .mapToObj(
+                                                port ->
+                                                        InetSocketAddress.createUnresolved(
+                                                                peer.host(), port)))
+                .toList();
     }
 
     /** Where the API of a member is served; null if there is no such member. */

@@ -59,7 +59,8 @@ public record ControlPlaneConfig(
         Map<String, URI> functions,
         Throttling throttling,
         Records records,
-        StorageConfig storage) {
+        StorageConfig storage,
+        LimitsConfig limits) {
     private static final Duration SHORTEST_RETENTION = Duration.ofHours(1);
     private static final Duration LONGEST_RETENTION = Duration.ofDays(30);
     private static final int DEFAULT_BASE_PORT = 8700;
@@ -264,7 +265,8 @@ public record ControlPlaneConfig(
                                 "THROTTLING",
                                 text -> Throttling.parse(text.toLowerCase(Locale.ROOT)))),
                 Records.from(settings),
-                StorageConfig.from(settings));
+                StorageConfig.from(settings),
+                LimitsConfig.from(settings));
     }
 
     /** {@code NAME=URL} each. */
@@ -307,7 +309,8 @@ public record ControlPlaneConfig(
                 stoppedTaskRetention.toMillis(),
                 losses.disconnectedAfter().toMillis(),
                 losses.lostAfterMillis(),
-                losses.onReturn() == OnReturn.KEEP_RETURNED);
+                losses.onReturn() == OnReturn.KEEP_RETURNED,
+                limits.quotas());
     }
 
     /** This node among the peers. */

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Form {
     private static final int MOST_PARAMETERS = 10_000;
     private static final int DEEPEST = 64;
+    private static final int MAX_NAME_PARTS = 60_000;
 
     private record Parameter(String name, String value) {}
 
@@ -63,7 +64,12 @@ final class Form {
     /** The parameters as the tree that the dots in their names describe. */
     Node tree() {
         var root = new Node();
+        long parts = 0;
         for (Parameter parameter : parameters) {
+            parts += 1 + Math.min(DEEPEST, parameter.name.chars().filter(c -> c == '.').count());
+            if (parts > MAX_NAME_PARTS) {
+                throw WireException.malformed("There are too many parameters");
+            }
             root.put(parameter.name, parameter.value);
         }
         return root;

@@ -26,8 +26,11 @@ import tools.jackson.dataformat.cbor.CBORFactory;
  * comes back as it was, unknown enum values included.
  */
 public final class Json {
+    /** Bounds the objects that a document decodes into; a full batch of log events has 60,000. */
+    private static final int MAX_TOKENS = 200_000;
+
     private static final StreamReadConstraints LIMITS =
-            StreamReadConstraints.builder().maxNestingDepth(100).build();
+            StreamReadConstraints.builder().maxNestingDepth(100).maxTokenCount(MAX_TOKENS).build();
 
     private static final DateTimeFormatter ISO_MILLIS =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);

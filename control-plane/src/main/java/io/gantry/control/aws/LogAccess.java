@@ -100,6 +100,10 @@ public final class LogAccess {
 
     /** Commits a command that is safe to repeat, and waits until this node has applied it. */
     public Reply commitUnconditionally(Command command) {
+        Reply.Rejected rejection = target.log().admit(command);
+        if (rejection != null) {
+            throw AwsErrors.of(rejection);
+        }
         var committed = await(target.log().submit(command));
         await(target.replica().await(committed.index()));
         return committed.reply();

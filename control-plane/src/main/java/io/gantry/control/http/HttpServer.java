@@ -31,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,7 @@ public final class HttpServer implements AutoCloseable {
 
     private static final int LARGEST_HEADERS_BYTES = 32 << 10;
     private static final int LONGEST_LINE_BYTES = 16 << 10;
+    private static final int MAX_HEADERS = 100;
     private static final int IDLE_SECONDS = 180;
     private static final int LINGER_MILLIS = 2_000;
 
@@ -64,6 +66,8 @@ public final class HttpServer implements AutoCloseable {
     private final Map<String, Upgrade> upgrades;
     private final OperatorApi operators;
     private final ExecutorService virtualThreads;
+    private final ConnectionLimiter connections;
+    private final RequestBudget requests;
 
     /** One on each event loop, all of which listen on the same port. */
     private final Queue<io.vertx.core.http.HttpServer> servers = new ConcurrentLinkedQueue<>();
@@ -76,6 +80,28 @@ public final class HttpServer implements AutoCloseable {
     /** A path that turns into a socket. Called on an event loop with the request paused. */
     public interface Upgrade {
         void open(HttpServerRequest request);
+    }
+
+    /** Listens, with the default limits for this heap. */
+    public HttpServer(
+            Vertx vertx,
+            String host,
+            int port,
+            Dispatcher dispatcher,
+            Map<String, Page> pages,
+            Map<String, Upgrade> upgrades,
+            OperatorApi operators,
+            ExecutorService virtualThreads) {
+        this(
+                vertx,
+                host,
+                port,
+                dispatcher,
+                pages,
+                upgrades,
+                operators,
+                virtualThreads,
+                HttpLimits.forHeap(Runtime.getRuntime().maxMemory()));
     }
 
     /**
@@ -94,8 +120,11 @@ public final class HttpServer implements AutoCloseable {
             Map<String, Page> pages,
             Map<String, Upgrade> upgrades,
             OperatorApi operators,
-            ExecutorService virtualThreads) {
+            ExecutorService virtualThreads,
+            HttpLimits limits) {
         this.vertx = vertx;
+        this.connections = new ConnectionLimiter(limits);
+        this.requests = new RequestBudget(limits.bufferBytes());
         this.dispatcher = dispatcher;
         this.pages = Map.copyOf(pages);
         this.upgrades = Map.copyOf(upgrades);
@@ -103,6 +132,8 @@ public final class HttpServer implements AutoCloseable {
         this.virtualThreads = virtualThreads;
         var options =
                 new HttpServerOptions()
+                        // The limiter counts one request at a time on each connection.
+                        .setHttp2ClearTextEnabled(false)
                         .setMaxHeaderSize(LARGEST_HEADERS_BYTES)
                         .setMaxInitialLineLength(LONGEST_LINE_BYTES)
                         .setMaxWebSocketFrameSize(LARGEST_MESSAGE_BYTES)
@@ -132,13 +163,34 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private Future<?> listen(HttpServerOptions options, SocketAddress address) {
-        var server = vertx.createHttpServer(options).requestHandler(this::handle);
+        var server =
+                vertx.createHttpServer(options)
+                        .connectionHandler(connections::accept)
+                        .requestHandler(this::handle);
         servers.add(server);
         return server.listen(address);
     }
 
     private void handle(HttpServerRequest request) {
+        if (request.headers().entries().size() > MAX_HEADERS) {
+            reject(
+                    request,
+                    HttpErrors.reply(
+                            431,
+                            "RequestHeaderSectionTooLarge",
+                            "The request has more than " + MAX_HEADERS + " headers."));
+            return;
+        }
         Upgrade upgrade = request.canUpgradeToWebSocket() ? upgrades.get(request.path()) : null;
+        if (upgrade != null && !connections.acceptsWebSocket()) {
+            reject(
+                    request,
+                    HttpErrors.reply(
+                            503,
+                            "ServiceUnavailable",
+                            "The node has too many WebSockets (max-websockets)."));
+            return;
+        }
         if (upgrade != null) {
             request.pause();
             upgrade.open(request);
@@ -146,7 +198,7 @@ public final class HttpServer implements AutoCloseable {
         }
         Page page = HttpMethod.GET.equals(request.method()) ? pages.get(request.path()) : null;
         if (page != null) {
-            answer(request, page);
+            answerWithinBudget(request, received(request), page);
         } else if (declaredLength(request) > LARGEST_BODY_BYTES) {
             refuseBody(request);
         } else {
@@ -164,9 +216,11 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private void collect(HttpServerRequest request) {
-        Buffer body = Buffer.buffer();
+        // A connection keeps its last request, so the handlers must not keep the body.
+        var parts = new AtomicReference<>(Buffer.buffer());
         request.handler(
                 part -> {
+                    Buffer body = parts.get();
                     if (body.length() + part.length() <= LARGEST_BODY_BYTES) {
                         body.appendBuffer(part);
                     } else if (!request.response().ended()) {
@@ -175,14 +229,16 @@ public final class HttpServer implements AutoCloseable {
                 });
         request.endHandler(
                 end -> {
+                    Buffer body = parts.getAndSet(Buffer.buffer());
                     if (!request.response().ended()) {
                         HttpRequest whole = received(request, body.getBytes());
                         if (operators.isDownload(whole)) {
                             send(request, whole);
                             return;
                         }
-                        answer(
+                        answerWithinBudget(
                                 request,
+                                whole,
                                 () ->
                                         OperatorApi.serves(whole.path())
                                                 ? operators.reply(whole)
@@ -191,11 +247,28 @@ public final class HttpServer implements AutoCloseable {
                 });
     }
 
-    /**
-     * Lets the rest of a body that is too large arrive unread for a while, so that the client sees
-     * the answer; then the connection ends, whether the client does or not.
-     */
+    private void answerWithinBudget(HttpServerRequest request, HttpRequest whole, Page page) {
+        if (requests.reserve(whole)) {
+            answer(request, () -> requests.handle(whole, page::reply));
+        } else {
+            write(request.response(), RequestBudget.EXHAUSTED);
+        }
+    }
+
     private void refuseBody(HttpServerRequest request) {
+        reject(
+                request,
+                HttpErrors.reply(
+                        413,
+                        "RequestEntityTooLargeException",
+                        "The request is larger than " + LARGEST_BODY_BYTES + " bytes."));
+    }
+
+    /**
+     * Lets the rest of a rejected request arrive unread for a while, so that the client sees the
+     * answer; then the connection ends, whether the client does or not.
+     */
+    private void reject(HttpServerRequest request, HttpReply reply) {
         request.handler(part -> {});
         HttpConnection connection = request.connection();
         long linger = vertx.setTimer(LINGER_MILLIS, late -> close(connection));
@@ -203,17 +276,7 @@ public final class HttpServer implements AutoCloseable {
         connection.closeHandler(closed -> vertx.cancelTimer(linger));
         HttpServerResponse response = request.response();
         response.putHeader("connection", "close");
-        write(
-                response,
-                new HttpReply(
-                        413,
-                        "application/x-amz-json-1.1",
-                        Map.of("x-amzn-ErrorType", "RequestEntityTooLargeException"),
-                        ("{\"__type\":\"RequestEntityTooLargeException\",\"message\":\"The request"
-                                        + " is larger than "
-                                        + LARGEST_BODY_BYTES
-                                        + " bytes.\"}")
-                                .getBytes(StandardCharsets.UTF_8)));
+        write(response, reply);
     }
 
     private static void close(HttpConnection connection) {

@@ -5,6 +5,7 @@ import io.gantry.control.ControlPlane;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.ControlPlaneConfig.Auth;
 import io.gantry.control.ControlPlaneConfig.Peer;
+import io.gantry.control.LimitsConfig;
 import io.gantry.control.StorageConfig;
 import io.gantry.control.services.ecs.core.gate.Throttling;
 import java.io.IOException;
@@ -105,7 +106,8 @@ final class ControlNode implements AutoCloseable {
                         Map.of(),
                         Throttling.OFF,
                         ControlPlaneConfig.Records.USUAL,
-                        StorageConfig.DEFAULT);
+                        StorageConfig.DEFAULT,
+                        LimitsConfig.DEFAULT);
         return new ControlNode(url, ControlPlane.start(config));
     }
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import tools.jackson.core.JacksonException;
@@ -26,6 +27,11 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Chooses which calls are worth a record, and hands them to the one who writes it. */
 public final class AuditLog implements AutoCloseable {
+    private static final int MAX_DEFERRED_BYTES = 2 << 10;
+
+    /** CloudTrail also omits parameters above 100 KB. */
+    private static final int MAX_CONTENT_BYTES = 100 << 10;
+
     private static final JsonFactory FACTORY = new JsonFactory();
     private static final List<String> READING =
             List.of("Describe", "List", "Get", "Discover", "Filter");
@@ -103,8 +109,8 @@ public final class AuditLog implements AutoCloseable {
                         request.remote(),
                         request.header("user-agent"),
                         call.id(),
-                        () -> json(input),
-                        () -> json(output),
+                        retained(request, () -> json(input)),
+                        retained(request, () -> json(output)),
                         failure == null ? null : new Problem(failure.code(), failure.message())));
     }
 
@@ -125,9 +131,23 @@ public final class AuditLog implements AutoCloseable {
                         request.remote(),
                         request.header("user-agent"),
                         null,
-                        () -> json(request.body()),
+                        retained(request, () -> json(request.body())),
                         () -> failed ? null : json(reply.body()),
                         failed ? problem(reply) : null));
+    }
+
+    /**
+     * A decoded request can be many times its size, so a larger one waits as text or not at all.
+     */
+    private static Supplier<@Nullable JsonNode> retained(
+            HttpRequest request, Supplier<@Nullable JsonNode> content) {
+        int length = request.body().length;
+        if (length <= MAX_DEFERRED_BYTES && request.header("content-encoding") == null) {
+            return content;
+        }
+        JsonNode json = length > MAX_CONTENT_BYTES ? null : content.get();
+        byte[] text = json == null ? new byte[0] : JsonMapper.shared().writeValueAsBytes(json);
+        return text.length > MAX_CONTENT_BYTES ? () -> null : () -> json(text);
     }
 
     private static Problem problem(HttpReply reply) {

@@ -3,7 +3,9 @@ package io.gantry.control.kernel.leader;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.state.Command.SetPolicy;
 import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.state.Quotas;
 import io.gantry.control.kernel.state.State;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,14 +25,16 @@ public final class PolicyKeeper {
     }
 
     void proposeIfOther(State state) {
-        if (state.policy().equals(configured)) {
+        // Nodes of an older release would drop the quotas.
+        Policy wanted = state.level() < Quotas.LEVEL ? configured.withQuotas(Map.of()) : configured;
+        if (state.policy().equals(wanted)) {
             return;
         }
         log.atInfo()
                 .addKeyValue("before", state.policy())
-                .addKeyValue("now", configured)
+                .addKeyValue("now", wanted)
                 .log("the policy of the installation changes");
         // If the log does not take it, the leader asks again.
-        var _ = commands.submit(new SetPolicy(configured));
+        var _ = commands.submit(new SetPolicy(wanted));
     }
 }

@@ -4,6 +4,7 @@ import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Where commands are proposed, on any node. Many commands may share one entry of the log. */
 public interface CommandLog {
@@ -16,9 +17,25 @@ public interface CommandLog {
      */
     CompletableFuture<Committed> submit(Command command);
 
+    /** Why this node does not propose a client's command; null if it does. May block. */
+    default Reply.@Nullable Rejected admit(Command command) {
+        return null;
+    }
+
     /** The same log for commands about what another region or account has. */
     default CommandLog within(AccountRegion namespace) {
-        return command -> submit(new Command.Within(namespace, command));
+        CommandLog root = this;
+        return new CommandLog() {
+            @Override
+            public CompletableFuture<Committed> submit(Command command) {
+                return root.submit(new Command.Within(namespace, command));
+            }
+
+            @Override
+            public Reply.@Nullable Rejected admit(Command command) {
+                return root.admit(new Command.Within(namespace, command));
+            }
+        };
     }
 
     /**

@@ -118,7 +118,7 @@ public final class ResourceType<M> {
 
     /** Adds the type to the schema. */
     public void declare(Schema.Builder schema) {
-        schema.tables(table).model(name(), model, this);
+        schema.tables(table).quota(table, rules.quota, rules.quotaCode).model(name(), model, this);
     }
 
     static ResourceType<?> named(String name) {
@@ -184,8 +184,7 @@ public final class ResourceType<M> {
     /** Creates a resource of version 0, or replaces the stored one of the same version. */
     public Reply put(Tx tx, Resource<M> resource) {
         Resource<M> old = find(tx, resource.id());
-        Rejected rejection =
-                old == null ? validateCreate(tx, resource) : validateUpdate(old, resource);
+        Rejected rejection = old == null ? validateCreate(resource) : validateUpdate(old, resource);
         rejection = rejection == null ? validateContent(tx, resource) : rejection;
         if (rejection != null) {
             return rejection;
@@ -202,16 +201,8 @@ public final class ResourceType<M> {
         return new ResourceCommands.Stored(row);
     }
 
-    private @Nullable Rejected validateCreate(View view, Resource<M> resource) {
-        if (resource.version() != 0) {
-            return notFound(resource.id());
-        }
-        if (view.get(table).size() >= rules.quota) {
-            return new Rejected(
-                    rules.quotaCode,
-                    "The quota of %d %s has been reached.".formatted(rules.quota, name()));
-        }
-        return null;
+    private @Nullable Rejected validateCreate(Resource<M> resource) {
+        return resource.version() == 0 ? null : notFound(resource.id());
     }
 
     private @Nullable Rejected validateUpdate(Resource<M> old, Resource<M> resource) {

@@ -1,5 +1,10 @@
 package io.gantry.control.kernel.state;
 
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What an installation was configured to do and all nodes have to do alike. It comes through the
  * log, like time: the leader proposes what its configuration says.
@@ -11,12 +16,14 @@ package io.gantry.control.kernel.state;
  * @param lostAfterMillis how long before tasks that are placed from then on are lost, unless their
  *     service or cluster says otherwise; {@link DisconnectPolicy#NEVER}, or from 10 s to 24 h
  * @param keepReturned whether a task goes on if its worker returns before it has been replaced
+ * @param quotas the maxima that the operator has set, by name; null for none. See {@link Quotas}
  */
 public record Policy(
         long stoppedTaskRetentionMillis,
         long disconnectedAfterMillis,
         long lostAfterMillis,
-        boolean keepReturned) {
+        boolean keepReturned,
+        @Nullable Map<String, Integer> quotas) {
     private static final long RETENTION_MILLIS = 60L * 60 * 1000;
     private static final long DISCONNECTED_MILLIS = 15_000;
     private static final long LOST_MILLIS = 60_000;
@@ -29,7 +36,34 @@ public record Policy(
         this(stoppedTaskRetentionMillis, DISCONNECTED_MILLIS, LOST_MILLIS, false);
     }
 
+    /** With the default quotas. */
+    public Policy(
+            long stoppedTaskRetentionMillis,
+            long disconnectedAfterMillis,
+            long lostAfterMillis,
+            boolean keepReturned) {
+        this(
+                stoppedTaskRetentionMillis,
+                disconnectedAfterMillis,
+                lostAfterMillis,
+                keepReturned,
+                null);
+    }
+
+    public Policy withQuotas(Map<String, Integer> changed) {
+        return new Policy(
+                stoppedTaskRetentionMillis,
+                disconnectedAfterMillis,
+                lostAfterMillis,
+                keepReturned,
+                changed);
+    }
+
     public Policy {
+        quotas =
+                quotas == null || quotas.isEmpty()
+                        ? null
+                        : Collections.unmodifiableMap(new TreeMap<>(quotas));
         if (stoppedTaskRetentionMillis <= 0) {
             stoppedTaskRetentionMillis = RETENTION_MILLIS;
         }

@@ -43,6 +43,7 @@ public final class Schema {
     private final List<Table<?, ?>> tables = new ArrayList<>();
     private final List<Table<?, ?>> sharedTables = new ArrayList<>();
     private final Map<String, Table<?, ?>> tablesByName = new HashMap<>();
+    private final List<Quotas.Quota> quotas = new ArrayList<>();
     private final Kinds<Command> commands = new Kinds<>();
     private final Kinds<Reply> replies = new Kinds<>();
     private final Kinds<Object> models = new Kinds<>();
@@ -73,6 +74,11 @@ public final class Schema {
     /** The table of a name; null if this release does not know it. */
     public @Nullable Table<?, ?> table(String name) {
         return tablesByName.get(name);
+    }
+
+    /** The tables that have a quota. Callers must not modify the list. */
+    public List<Quotas.Quota> quotas() {
+        return quotas;
     }
 
     public Kinds<Command> commands() {
@@ -169,6 +175,14 @@ public final class Schema {
             schema.commands.add(name, type);
             schema.handlers.put(
                     type, new Handler(level, (tx, command) -> apply.apply(tx, type.cast(command))));
+            return this;
+        }
+
+        /**
+         * Limits a table's rows in each account and region; the operator can set another maximum.
+         */
+        public Builder quota(Table<?, ?> table, int defaultMax, String errorCode) {
+            schema.quotas.add(new Quotas.Quota(table, defaultMax, errorCode));
             return this;
         }
 

@@ -23,6 +23,10 @@ public final class Transitions {
         long nowMillis = Math.max(before.nowMillis(), proposedAtMillis);
         Tx tx = begin(before, nowMillis);
         Reply reply = tx.apply(command);
+        if (!(reply instanceof Reply.Rejection)) {
+            Reply exceeded = Quotas.validate(tx);
+            reply = exceeded == null ? reply : exceeded;
+        }
         boolean discard = reply instanceof Reply.Rejection && before.level() >= ROLLBACK_LEVEL;
         return (discard ? begin(before, nowMillis) : tx).commit(reply);
     }

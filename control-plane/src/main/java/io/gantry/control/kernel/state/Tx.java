@@ -76,6 +76,10 @@ public final class Tx implements View {
         return editors[table.slot()] == null ? before.get(table, key) : editor(table).get(key);
     }
 
+    boolean hasOpened(Table<?, ?> table) {
+        return editors[table.slot()] != null;
+    }
+
     /** Inserts or replaces a row and updates the table's indexes. */
     public <K extends Comparable<? super K>, V> void put(Table<K, V> table, V row) {
         K key = table.keyOf(row);

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.controller;
 
 import io.gantry.common.time.Timers;
+import io.gantry.control.http.OutboundRejectedException;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -142,7 +143,12 @@ public final class HookLoop {
 
     private void answered(
             HookCall call, Webhooks.@Nullable Answer answer, @Nullable Throwable failure) {
-        HookCall.Verdict verdict = answer == null ? HookCall.later() : call.verdict(answer);
+        HookCall.Verdict verdict =
+                answer != null
+                        ? call.verdict(answer)
+                        : OutboundRejectedException.caused(failure)
+                                ? HookCall.failed()
+                                : HookCall.later();
         log.atInfo()
                 .addKeyValue("deployment", call.row().key())
                 .addKeyValue("hook", call.configured().hookTargetArn())

@@ -1,41 +1,25 @@
 package io.gantry.control.services.ecs.controller;
 
-import io.gantry.common.http.LateHttpClient;
+import io.gantry.control.http.OutboundClient;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Calls hooks over HTTP. */
-public final class HttpWebhooks implements Webhooks, AutoCloseable {
-    private static final Duration CONNECT = Duration.ofSeconds(5);
+public final class HttpWebhooks implements Webhooks {
+    /** The maximum duration of a Lambda function. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
-    /** So long may a function run. */
-    private static final Duration LONGEST = Duration.ofMinutes(15);
+    private final OutboundClient client;
 
-    private final LateHttpClient http = new LateHttpClient(CONNECT);
-
-    @Override
-    public CompletableFuture<Answer> call(URI target, String payload) {
-        try {
-            var request =
-                    HttpRequest.newBuilder(target)
-                            .timeout(LONGEST)
-                            .header("content-type", "application/json")
-                            .POST(BodyPublishers.ofString(payload))
-                            .build();
-            return http.get()
-                    .sendAsync(request, BodyHandlers.ofString())
-                    .thenApply(reply -> new Answer(reply.statusCode(), reply.body()));
-        } catch (IllegalArgumentException noAddress) {
-            return CompletableFuture.failedFuture(noAddress);
-        }
+    public HttpWebhooks(OutboundClient client) {
+        this.client = client;
     }
 
     @Override
-    public void close() {
-        http.close();
+    public CompletableFuture<Answer> call(URI target, String payload) {
+        return client.post(target, Map.of("content-type", "application/json"), payload, TIMEOUT)
+                .thenApply(response -> new Answer(response.status(), response.body()));
     }
 }

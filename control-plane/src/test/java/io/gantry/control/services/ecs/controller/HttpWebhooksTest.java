@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.gantry.control.http.OutboundClient;
+import io.gantry.control.http.OutboundPolicy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +20,8 @@ import org.junit.jupiter.api.Test;
 
 class HttpWebhooksTest {
     private final CopyOnWriteArrayList<String> heard = new CopyOnWriteArrayList<>();
-    private final HttpWebhooks webhooks = new HttpWebhooks();
+    private final OutboundClient client = new OutboundClient(OutboundPolicy.DEFAULT, List::of);
+    private final HttpWebhooks webhooks = new HttpWebhooks(client);
     private final HttpServer server;
 
     HttpWebhooksTest() throws IOException {
@@ -45,7 +49,7 @@ class HttpWebhooksTest {
     @AfterEach
     void close() {
         server.stop(0);
-        webhooks.close();
+        client.close();
     }
 
     private URI address(String path) {
@@ -57,6 +61,22 @@ class HttpWebhooksTest {
         assertThat(webhooks.call(address("/a/b"), "{\"x\":1}").join())
                 .isEqualTo(new Webhooks.Answer(202, "{}"));
         assertThat(heard).containsExactly("POST", "/a/b", "{\"x\":1}");
+    }
+
+    @Test
+    void anAnswerAboveTheLimitIsNotRead() {
+        server.createContext(
+                "/large",
+                exchange -> {
+                    exchange.sendResponseHeaders(200, 0);
+                    try (var out = exchange.getResponseBody()) {
+                        for (int mebibytes = 0; mebibytes < 16; mebibytes++) {
+                            out.write(new byte[1 << 20]);
+                        }
+                    }
+                });
+        assertThatThrownBy(() -> webhooks.call(address("/large"), "{}").join())
+                .hasMessageContaining("larger than 65536 bytes");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.api.common;
 
 import io.gantry.common.wire.Caller;
+import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.LogAccess;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
@@ -66,7 +67,7 @@ public final class EcsRequest {
 
     /** See {@link LogAccess#commit}. */
     public Reply commit(Command command) {
-        return log.commit(command);
+        return withinQuotas(log.commit(command));
     }
 
     /** As {@link #commit}; throws the error of a rejection. */
@@ -76,7 +77,14 @@ public final class EcsRequest {
 
     /** As {@link #accept}, for a command that detects retries by itself. */
     public Reply acceptPart(Command command) {
-        return checked(log.commitUnconditionally(command));
+        return checked(withinQuotas(log.commitUnconditionally(command)));
+    }
+
+    private static Reply withinQuotas(Reply reply) {
+        if (reply instanceof Reply.Rejected rejected) {
+            throw AwsErrors.of(rejected);
+        }
+        return reply;
     }
 
     private static Reply checked(Reply reply) {

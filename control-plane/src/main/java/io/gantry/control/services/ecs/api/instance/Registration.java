@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.api.instance;
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.HostPort.Protocol;
 import io.gantry.common.model.Resources;
+import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.Members;
 import java.util.ArrayList;
@@ -30,8 +31,19 @@ record Registration(
         List<String> gpus) {
     private static final int LONGEST_ATTRIBUTE = 128;
     private static final int LARGEST_PORT = 65_535;
+    private static final int MAX_ATTRIBUTES = 1_000;
+    private static final int MAX_RESERVED_PORTS = 10_000;
+    private static final int MAX_DEVICES = 256;
 
     static Registration of(RegisterContainerInstanceRequest request) {
+        if (request.attributes().size() > MAX_ATTRIBUTES) {
+            throw ApiErrors.of(
+                    new Reply.Refused(
+                            Reply.Cause.ATTRIBUTE_LIMIT,
+                            "A container instance can register at most "
+                                    + MAX_ATTRIBUTES
+                                    + " attributes."));
+        }
         var said = new ArrayList<Attribute>();
         IdentityDocument.attributes(request.instanceIdentityDocument())
                 .forEach(
@@ -99,6 +111,9 @@ record Registration(
         if (resource == null) {
             return;
         }
+        if (resource.stringSetValue().size() > MAX_RESERVED_PORTS) {
+            throw ApiErrors.client(name + " can have at most " + MAX_RESERVED_PORTS + " ports.");
+        }
         for (String text : resource.stringSetValue()) {
             if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > LARGEST_PORT) {
                 throw ApiErrors.client("Invalid port in " + name + ": '" + text + "'.");
@@ -108,6 +123,10 @@ record Registration(
     }
 
     private static List<String> gpus(List<PlatformDevice> devices) {
+        if (devices.size() > MAX_DEVICES) {
+            throw ApiErrors.client(
+                    "platformDevices can have at most " + MAX_DEVICES + " elements.");
+        }
         var ids = new ArrayList<String>();
         for (PlatformDevice device : devices) {
             if (device.type() != PlatformDeviceType.GPU) {
@@ -118,6 +137,9 @@ record Registration(
             }
             if (device.id() == null || device.id().isBlank()) {
                 throw ApiErrors.client("Each of platformDevices must have an id.");
+            }
+            if (device.id().length() > LONGEST_ATTRIBUTE) {
+                throw ApiErrors.client("An id in platformDevices has more than 128 characters.");
             }
             if (ids.contains(device.id())) {
                 throw ApiErrors.client(

@@ -89,5 +89,13 @@ public final class EcsTables {
                 DAEMON_REVISIONS,
                 DAEMON_DEPLOYMENTS,
                 DAEMON_INSTANCES);
+        schema.quota(CLUSTERS, 10_000, "ClientException")
+                .quota(SERVICES, 50_000, "ClientException")
+                .quota(WORKERS, 50_000, "ClientException")
+                .quota(TASK_DEFINITIONS, 1_000_000, "LimitExceededException")
+                .quota(CAPACITY_PROVIDERS, 10_000, "LimitExceededException")
+                .quota(ACCOUNT_SETTINGS, 10_000, "ClientException")
+                .quota(DAEMON_DEFINITIONS, 1_000_000, "LimitExceededException")
+                .quota(MANAGED_DAEMONS, 10_000, "ClientException");
     }
 }

@@ -1,0 +1,245 @@
+package io.gantry.control.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the number of connections and the bytes that they buffer. It counts below the HTTP and
+ * WebSocket codecs, because Vert.x does not report partial headers, frames or unsent responses.
+ */
+// Netty reports a failed write or close to the pipeline, where Vert.x handles it.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class ConnectionLimiter {
+    /** Bounds the bytes of the next message that go uncounted when one ends within a read. */
+    private static final int SLICE_BYTES = 4 << 10;
+
+    /** A header of a few bytes becomes several objects. */
+    private static final int HEADER_WEIGHT = 32;
+
+    /** The objects that hold one chunk or frame, however short it is. */
+    private static final int PART_OVERHEAD_BYTES = 128;
+
+    private final HttpLimits limits;
+    private final BufferBudget<Meter> budget;
+    private final AtomicInteger connections = new AtomicInteger();
+    private final AtomicInteger webSockets = new AtomicInteger();
+
+    ConnectionLimiter(HttpLimits limits) {
+        this.limits = limits;
+        this.budget = new BufferBudget<>(limits.bufferBytes());
+    }
+
+    boolean acceptsWebSocket() {
+        return webSockets.get() < limits.maxWebSockets();
+    }
+
+    /** Meters a new connection, or closes it if there are too many. */
+    void accept(HttpConnection connection) {
+        ChannelHandlerContext vertx = ((ConnectionBase) connection).channelHandlerContext();
+        var meter = new Meter(vertx.channel());
+        vertx.pipeline().addFirst(meter).addBefore(vertx.name(), null, meter.new Messages());
+        if (connections.incrementAndGet() > limits.maxConnections()) {
+            meter.reject(
+                    503,
+                    "ServiceUnavailable",
+                    "The node has too many connections (max-connections).");
+        } else {
+            meter.update();
+        }
+    }
+
+    private enum Phase {
+        HEADERS,
+        BODY,
+        WEB_SOCKET
+    }
+
+    /** Counts the bytes of one connection, on its event loop. */
+    private final class Meter extends ChannelDuplexHandler {
+        private final Channel channel;
+        private Phase phase = Phase.HEADERS;
+
+        /** Starts above zero, so that a connection that sends nothing times out. */
+        private long receivedBytes = 1;
+
+        private long receivingSinceNanos = System.nanoTime();
+        private long chargedBytes;
+        private int unanswered;
+        private boolean checkScheduled;
+
+        Meter(Channel channel) {
+            this.channel = channel;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            var bytes = (ByteBuf) message;
+            try {
+                while (bytes.isReadable() && channel.isActive()) {
+                    int length = Math.min(bytes.readableBytes(), SLICE_BYTES);
+                    if (receivedBytes == 0) {
+                        receivingSinceNanos = System.nanoTime();
+                    }
+                    receivedBytes +=
+                            phase == Phase.HEADERS ? (long) length * HEADER_WEIGHT : length;
+                    context.fireChannelRead(bytes.readRetainedSlice(length));
+                }
+            } finally {
+                bytes.release();
+            }
+            update();
+        }
+
+        @Override
+        public void flush(ChannelHandlerContext context) {
+            context.flush();
+            update();
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            (phase == Phase.WEB_SOCKET ? webSockets : connections).decrementAndGet();
+            charge(0);
+            context.fireChannelInactive();
+        }
+
+        private long unsentBytes() {
+            ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+            return unsent == null ? 0 : unsent.totalPendingWriteBytes();
+        }
+
+        private void update() {
+            charge(channel.isActive() ? receivedBytes + unsentBytes() : 0);
+            if (chargedBytes > 0 && !checkScheduled) {
+                checkScheduled = true;
+                channel.eventLoop().schedule(this::check, 1, TimeUnit.SECONDS);
+            }
+        }
+
+        private void charge(long bytes) {
+            if (bytes != chargedBytes) {
+                chargedBytes = bytes;
+                budget.update(this, bytes).forEach(Meter::evict);
+            }
+        }
+
+        private void evict() {
+            channel.eventLoop()
+                    .execute(
+                            () ->
+                                    reject(
+                                            503,
+                                            "ServiceUnavailable",
+                                            "The node buffers too many requests (request-budget). Please try again."));
+        }
+
+        private void check() {
+            checkScheduled = false;
+            boolean receiving =
+                    receivedBytes > 0 && phase != Phase.WEB_SOCKET && channel.config().isAutoRead();
+            if (receiving
+                    && System.nanoTime() - receivingSinceNanos
+                            > limits.requestTimeout().toNanos()) {
+                reject(
+                        408,
+                        "RequestTimeoutException",
+                        "The request did not arrive in time (request-timeout).");
+            }
+            update();
+        }
+
+        /** Closes the connection, after an error response unless that would corrupt another. */
+        private void reject(int status, String code, String message) {
+            ChannelHandlerContext context = channel.pipeline().context(this);
+            if (context == null) {
+                return;
+            }
+            if (phase != Phase.WEB_SOCKET && unanswered == (phase == Phase.BODY ? 1 : 0)) {
+                String body = HttpErrors.body(code, message);
+                String response =
+                        "HTTP/1.1 %s\r\nconnection: close\r\ncontent-type: %s\r\ncontent-length: %d\r\n\r\n%s"
+                                .formatted(
+                                        HttpResponseStatus.valueOf(status),
+                                        HttpErrors.CONTENT_TYPE,
+                                        body.length(),
+                                        body);
+                context.writeAndFlush(Unpooled.copiedBuffer(response, StandardCharsets.US_ASCII));
+            }
+            context.close();
+        }
+
+        /** Tells the meter where decoded messages end. */
+        private final class Messages extends ChannelDuplexHandler {
+            private @Nullable HttpResponseStatus sending;
+
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                receivedBytes += PART_OVERHEAD_BYTES;
+                if (message instanceof HttpRequest) {
+                    phase = Phase.BODY;
+                    unanswered++;
+                }
+                if (message instanceof LastHttpContent) {
+                    phase = phase == Phase.BODY ? Phase.HEADERS : phase;
+                    endMessage();
+                } else if (message instanceof WebSocketFrame frame) {
+                    read(frame);
+                }
+                context.fireChannelRead(message);
+            }
+
+            private boolean fragmented;
+
+            private void read(WebSocketFrame frame) {
+                // Control frames may come between the fragments of a message.
+                if (!(frame instanceof PingWebSocketFrame || frame instanceof PongWebSocketFrame)) {
+                    fragmented = !frame.isFinalFragment();
+                }
+                if (!fragmented) {
+                    endMessage();
+                }
+            }
+
+            private void endMessage() {
+                receivedBytes = 0;
+                charge(unsentBytes());
+            }
+
+            @Override
+            public void write(
+                    ChannelHandlerContext context, Object message, ChannelPromise promise) {
+                if (message instanceof HttpResponse response) {
+                    sending = response.status();
+                    if (HttpResponseStatus.SWITCHING_PROTOCOLS.equals(sending)) {
+                        phase = Phase.WEB_SOCKET;
+                        connections.decrementAndGet();
+                        webSockets.incrementAndGet();
+                    }
+                }
+                if (message instanceof LastHttpContent
+                        && !HttpResponseStatus.CONTINUE.equals(sending)) {
+                    unanswered--;
+                }
+                context.write(message, promise);
+            }
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package io.gantry.control.http;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.SocketAddress;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one client for addresses that users choose. It connects to the very address that it has
+ * validated, follows no redirect and inflates nothing.
+ */
+public final class OutboundClient implements AutoCloseable {
+    private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
+
+    /** A complete response. */
+    public record Response(int status, String body) {}
+
+    private record Transport(Vertx vertx, HttpClient http) {}
+
+    private final OutboundPolicy policy;
+    private final Supplier<List<InetSocketAddress>> controlPlane;
+    private final Semaphore calls;
+    private @Nullable Transport transport;
+    private boolean closed;
+
+    /**
+     * Starts no thread before the first call.
+     *
+     * @param controlPlane the unresolved hosts and ports on which nodes listen
+     */
+    public OutboundClient(OutboundPolicy policy, Supplier<List<InetSocketAddress>> controlPlane) {
+        this.policy = policy;
+        this.controlPlane = controlPlane;
+        this.calls = new Semaphore(policy.maxCalls());
+    }
+
+    /**
+     * Posts a body. Fails with {@link OutboundRejectedException} if the policy forbids the address
+     * or the response; other failures may be temporary.
+     *
+     * @param timeout for the whole call, including the body of the response
+     */
+    public CompletableFuture<Response> post(
+            URI target, Map<String, String> headers, String body, Duration timeout) {
+        if (!calls.tryAcquire()) {
+            return CompletableFuture.failedFuture(
+                    new IOException("too many calls are in progress (outbound-max-calls)"));
+        }
+        var result =
+                new CompletableFuture<Response>()
+                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        Thread.startVirtualThread(
+                () -> {
+                    try {
+                        HttpClientRequest request = connect(target);
+                        headers.forEach(request::putHeader);
+                        // Closing ends a response that is too large or too slow.
+                        var _ = result.whenComplete((_, _) -> request.connection().close());
+                        request.response()
+                                .onSuccess(response -> read(response, result))
+                                .onFailure(result::completeExceptionally);
+                        request.end(body).onFailure(result::completeExceptionally);
+                    } catch (IOException | InterruptedException | RuntimeException failure) {
+                        result.completeExceptionally(failure);
+                    }
+                });
+        return result.whenComplete((_, _) -> calls.release());
+    }
+
+    private HttpClientRequest connect(URI target) throws IOException, InterruptedException {
+        boolean tls = "https".equalsIgnoreCase(target.getScheme());
+        String host = target.getHost();
+        if (host == null || !(tls || "http".equalsIgnoreCase(target.getScheme()))) {
+            throw new OutboundRejectedException("the target is not an http or https URL");
+        }
+        int port = target.getPort() >= 0 ? target.getPort() : tls ? 443 : 80;
+        InetAddress[] addresses = InetAddress.getAllByName(host);
+        for (InetAddress address : addresses) {
+            String denial = policy.denial(host, address, port, isControlPlane(address, port));
+            if (denial != null) {
+                throw new OutboundRejectedException(host + ':' + port + ' ' + denial);
+            }
+        }
+        URI ascii = URI.create(target.toASCIIString());
+        String path = ascii.getRawPath().isEmpty() ? "/" : ascii.getRawPath();
+        var options =
+                new RequestOptions()
+                        .setMethod(HttpMethod.POST)
+                        .setSsl(tls)
+                        .setHost(host)
+                        .setPort(port)
+                        .setURI(
+                                ascii.getRawQuery() == null
+                                        ? path
+                                        : path + '?' + ascii.getRawQuery())
+                        .setServer(
+                                SocketAddress.inetSocketAddress(
+                                        port, addresses[0].getHostAddress()));
+        Future<HttpClientRequest> request = transport().http().request(options);
+        try {
+            return request.toCompletionStage().toCompletableFuture().get();
+        } catch (ExecutionException failure) {
+            throw new IOException(
+                    "cannot connect to " + host + ':' + port + ": " + failure.getMessage(),
+                    failure);
+        }
+    }
+
+    private boolean isControlPlane(InetAddress address, int port) throws IOException {
+        for (InetSocketAddress node : controlPlane.get()) {
+            if (node.getPort() == port
+                    && (isLocal(address) || resolve(node.getHostString()).contains(address))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isLocal(InetAddress address) throws IOException {
+        return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    }
+
+    private static List<InetAddress> resolve(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException nodeIsDown) {
+            return List.of();
+        }
+    }
+
+    private void read(HttpClientResponse response, CompletableFuture<Response> result) {
+        Buffer body = Buffer.buffer();
+        response.exceptionHandler(result::completeExceptionally);
+        response.handler(
+                part -> {
+                    if ((long) body.length() + part.length() <= policy.maxResponseBytes()) {
+                        body.appendBuffer(part);
+                    } else {
+                        result.completeExceptionally(
+                                new OutboundRejectedException(
+                                        "the response is larger than %d bytes (outbound-max-response)"
+                                                .formatted(policy.maxResponseBytes())));
+                    }
+                });
+        response.endHandler(
+                _ -> result.complete(new Response(response.statusCode(), body.toString())));
+    }
+
+    private synchronized Transport transport() throws ConnectException {
+        if (closed) {
+            throw new ConnectException("the node is closing");
+        }
+        if (transport == null) {
+            Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+            var options =
+                    new HttpClientOptions()
+                            .setKeepAlive(false)
+                            .setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+            transport =
+                    new Transport(
+                            vertx,
+                            vertx.createHttpClient(
+                                    options, new PoolOptions().setHttp1MaxSize(policy.maxCalls())));
+        }
+        return transport;
+    }
+
+    /** Ends all calls. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (transport != null) {
+            transport.vertx().close().await();
+        }
+    }
+}

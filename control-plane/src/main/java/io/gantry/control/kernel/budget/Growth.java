@@ -1,0 +1,84 @@
+package io.gantry.control.kernel.budget;
+
+import io.gantry.common.table.SortedTable;
+import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Table;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The difference between two states, in time proportional to it. */
+final class Growth {
+    /** A row's slot in its table. */
+    private static final int ROW_BYTES = 16;
+
+    /** An index's key; its members belong to the row. */
+    private static final int INDEX_ROW_BYTES = 48;
+
+    private long bytes;
+    private long changedRows;
+    private final Set<String> grownTables = new HashSet<>();
+
+    Growth(State before, State after) {
+        add(before, after);
+    }
+
+    /** Estimated heap; negative if the state shrank. */
+    long bytes() {
+        return bytes;
+    }
+
+    long changedRows() {
+        return changedRows;
+    }
+
+    /** The names of the stored tables that have more rows than before. */
+    Set<String> grownTables() {
+        return grownTables;
+    }
+
+    private void add(State before, State after) {
+        for (Table<?, ?> table : Schema.installed().tables()) {
+            add(table, before, after);
+        }
+        after.regions()
+                .forEachChange(
+                        before.regions(),
+                        (region, nested) ->
+                                add(orEmpty(before.regions().get(region)), orEmpty(nested)));
+    }
+
+    private static State orEmpty(@Nullable State state) {
+        return state == null ? State.EMPTY : state;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
+    private <K extends Comparable<? super K>, V> void add(
+            Table<K, V> table, State before, State after) {
+        SortedTable<K, V> old = before.get(table);
+        SortedTable<K, V> now = after.get(table);
+        if (old == now) {
+            return;
+        }
+        long added = (long) now.size() - old.size();
+        if (table.storedType() == null) {
+            bytes += added * INDEX_ROW_BYTES;
+            return;
+        }
+        if (added > 0) {
+            grownTables.add(table.name());
+        }
+        now.forEachChange(
+                old,
+                (key, row) -> {
+                    bytes += bytesOf(key, row) - bytesOf(key, old.get(key));
+                    changedRows++;
+                });
+    }
+
+    private static long bytesOf(Object key, @Nullable Object row) {
+        // A table that stores only keys has a constant as its row.
+        return row == null ? 0 : ROW_BYTES + HeapEstimate.of(row instanceof Enum<?> ? key : row);
+    }
+}

@@ -1,0 +1,149 @@
+package io.gantry.control.kernel.budget;
+
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.LogUnavailable;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Deadline;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Transitions;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A log that stops the state from outgrowing the heap. Above the budget it applies each command to
+ * a copy of the state and looks at the difference, so it needs no knowledge of any command.
+ */
+public final class StateBudget implements CommandLog {
+    /** Rows that any command may add, and that expire by themselves. */
+    private static final Set<String> EXPIRING = Set.of(Deadline.TABLE.name(), "calls", "tokens");
+
+    /** A delete or stop writes a status, a time and a reason into the rows that it changes. */
+    private static final int MAX_GROWTH_PER_ROW_BYTES = 2 << 10;
+
+    private static final double TASK_OUTPUT_FACTOR = 1.25;
+    private static final double CONTROLLER_FACTOR = 1.5;
+    private static final double MAX_LIVE_HEAP_SHARE = 0.65;
+    private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(1);
+
+    private final CommandLog log;
+    private final Supplier<State> state;
+    private final long maxBytes;
+    private final Set<String> taskOutput;
+    private final ReentrantLock measuring = new ReentrantLock();
+    private State measured = State.EMPTY;
+    private volatile long usedBytes;
+
+    /**
+     * Wraps a log.
+     *
+     * @param taskOutput the tables that running tasks write to, which may exceed the budget a
+     *     little
+     */
+    public StateBudget(
+            CommandLog log, Supplier<State> state, long maxBytes, Set<String> taskOutput) {
+        this.log = log;
+        this.state = state;
+        this.maxBytes = maxBytes;
+        this.taskOutput = Set.copyOf(taskOutput);
+    }
+
+    /** Measures periodically until the result is closed, for changes that no request makes. */
+    public AutoCloseable startMeasuring() {
+        Thread thread =
+                Thread.ofVirtual()
+                        .name("state-budget")
+                        .start(
+                                () -> {
+                                    try {
+                                        while (true) {
+                                            measure();
+                                            Thread.sleep(MEASURE_INTERVAL);
+                                        }
+                                    } catch (InterruptedException closed) {
+                                        Thread.currentThread().interrupt();
+                                    }
+                                });
+        return thread::interrupt;
+    }
+
+    /** Updates and returns the estimated heap of the state. */
+    public long measure() {
+        measuring.lock();
+        try {
+            State now = state.get();
+            long bytes = usedBytes + new Growth(measured, now).bytes();
+            measured = now;
+            usedBytes = bytes;
+            return bytes;
+        } finally {
+            measuring.unlock();
+        }
+    }
+
+    @Override
+    public Reply.@Nullable Rejected admit(Command command) {
+        long used = measure();
+        if (used <= maxBytes) {
+            return null;
+        }
+        Growth growth = growthOf(command);
+        boolean creates =
+                growth.grownTables().stream()
+                        .anyMatch(
+                                table ->
+                                        !EXPIRING.contains(table)
+                                                && !(taskOutput.contains(table)
+                                                        && used <= maxBytes * TASK_OUTPUT_FACTOR));
+        return creates || growth.bytes() > growth.changedRows() * MAX_GROWTH_PER_ROW_BYTES
+                ? new Reply.Rejected("ServiceQuotaExceededException", message())
+                : null;
+    }
+
+    /** Controllers go on above the budget, until the heap itself is at risk. */
+    @Override
+    public CompletableFuture<Committed> submit(Command command) {
+        if (usedBytes > maxBytes * CONTROLLER_FACTOR
+                && isHeapNearlyFull()
+                && !isTick(command)
+                && !EXPIRING.containsAll(growthOf(command).grownTables())) {
+            return CompletableFuture.failedFuture(new LogUnavailable(message()));
+        }
+        return log.submit(command);
+    }
+
+    /**
+     * The estimate counts shared objects repeatedly, so it alone does not stop running services.
+     */
+    private static boolean isHeapNearlyFull() {
+        long live = 0;
+        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+            MemoryUsage afterCollection = pool.getCollectionUsage();
+            live += afterCollection == null ? 0 : afterCollection.getUsed();
+        }
+        return live > Runtime.getRuntime().maxMemory() * MAX_LIVE_HEAP_SHARE;
+    }
+
+    /** Deadlines free rows, so they always run. */
+    private static boolean isTick(Command command) {
+        return (command instanceof Command.Within within ? within.command() : command)
+                instanceof Command.Tick;
+    }
+
+    private Growth growthOf(Command command) {
+        State before = state.get();
+        return new Growth(before, Transitions.apply(before, command, before.nowMillis()).state());
+    }
+
+    private String message() {
+        return "The stored resources take %d KiB, and this node's state-budget is %d KiB. Delete resources, or raise the heap or state-budget."
+                .formatted(usedBytes >> 10, maxBytes >> 10);
+    }
+}

@@ -1,0 +1,90 @@
+package io.gantry.control.kernel.state;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates the quotas of all services after each command. Only a command that adds rows is
+ * rejected, so what is stored above a quota can still be changed and deleted.
+ */
+public final class Quotas {
+    /** Quotas are validated, and can be set, from this feature level on. */
+    public static final int LEVEL = 2;
+
+    /** The regions of one account, besides the home region. */
+    public static final String REGIONS = "regions";
+
+    /** The pairs of account and region in the installation. */
+    public static final String ACCOUNT_REGIONS = "accountRegions";
+
+    private static final int DEFAULT_REGIONS = 50;
+    private static final int DEFAULT_ACCOUNT_REGIONS = 2_000;
+    private static final String LIMIT_EXCEEDED = "LimitExceededException";
+
+    /** The default maximum of a table's rows in one account and region. */
+    public record Quota(Table<?, ?> table, int defaultMax, String errorCode) {}
+
+    private Quotas() {}
+
+    /** Whether the operator can set a quota of this name. */
+    public static boolean exists(String name) {
+        return name.equals(REGIONS)
+                || name.equals(ACCOUNT_REGIONS)
+                || Schema.installed().quotas().stream()
+                        .anyMatch(quota -> quota.table().name().equals(name));
+    }
+
+    static Reply.@Nullable Rejected validate(Tx tx) {
+        if (tx.before().level() < LEVEL) {
+            return null;
+        }
+        for (Quota quota : Schema.installed().quotas()) {
+            Table<?, ?> table = quota.table();
+            if (!tx.hasOpened(table)) {
+                continue;
+            }
+            int rows = tx.get(table).size();
+            if (rows > tx.before().get(table).size()) {
+                Reply.Rejected rejection =
+                        validate(tx, table.name(), rows, quota.defaultMax(), quota.errorCode());
+                if (rejection != null) {
+                    return rejection;
+                }
+            }
+        }
+        return tx.regions().size() > tx.before().regions().size() ? validateRegions(tx) : null;
+    }
+
+    private static Reply.@Nullable Rejected validateRegions(Tx tx) {
+        long regions = 0;
+        for (AccountRegion added : tx.regions().keys(AccountRegion.FIRST, _ -> true)) {
+            if (tx.before().regions().get(added) == null) {
+                long ofAccount =
+                        tx.regions()
+                                .streamFrom(AccountRegion.FIRST)
+                                .filter(each -> each.getKey().account().equals(added.account()))
+                                .count();
+                regions = Math.max(regions, ofAccount);
+            }
+        }
+        Reply.Rejected rejection = validate(tx, REGIONS, regions, DEFAULT_REGIONS, LIMIT_EXCEEDED);
+        return rejection != null
+                ? rejection
+                : validate(
+                        tx,
+                        ACCOUNT_REGIONS,
+                        tx.regions().size(),
+                        DEFAULT_ACCOUNT_REGIONS,
+                        LIMIT_EXCEEDED);
+    }
+
+    private static Reply.@Nullable Rejected validate(
+            Tx tx, String name, long count, int defaultMax, String errorCode) {
+        Map<String, Integer> configured = tx.policy().quotas();
+        int max = configured == null ? defaultMax : configured.getOrDefault(name, defaultMax);
+        return count <= max
+                ? null
+                : new Reply.Rejected(
+                        errorCode, "The quota of %d %s has been reached.".formatted(max, name));
+    }
+}

@@ -1,0 +1,110 @@
+package io.gantry.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Policy;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.Attribute;
+import software.amazon.awssdk.services.ecs.model.AttributeLimitExceededException;
+import software.amazon.awssdk.services.ecs.model.ClientException;
+import software.amazon.awssdk.services.ecs.model.LimitExceededException;
+import software.amazon.awssdk.services.ecs.model.Resource;
+import software.amazon.awssdk.services.ssm.SsmClient;
+import software.amazon.awssdk.services.ssm.model.ParameterLimitExceededException;
+
+class QuotasTest {
+    private final TestNode node = new TestNode();
+    private final EcsClient ecs = node.client(EcsClient.builder());
+
+    private void register(int attributes) {
+        ecs.registerContainerInstance(
+                r ->
+                        r.totalResources(
+                                        Resource.builder()
+                                                .name("CPU")
+                                                .type("INTEGER")
+                                                .integerValue(1024)
+                                                .build(),
+                                        Resource.builder()
+                                                .name("MEMORY")
+                                                .type("INTEGER")
+                                                .integerValue(1024)
+                                                .build())
+                                .attributes(
+                                        IntStream.range(0, attributes)
+                                                .mapToObj(
+                                                        i ->
+                                                                Attribute.builder()
+                                                                        .name("ecs.capability." + i)
+                                                                        .build())
+                                                .toList()));
+    }
+
+    @Test
+    void aContainerInstanceHasAtMostAThousandAttributes() {
+        ecs.createCluster();
+        register(1_000);
+        assertThatThrownBy(() -> register(1_001))
+                .isInstanceOf(AttributeLimitExceededException.class);
+        assertThatThrownBy(() -> register(20_000))
+                .isInstanceOf(AttributeLimitExceededException.class);
+        assertThat(ecs.listContainerInstances().containerInstanceArns()).hasSize(1);
+    }
+
+    private void setQuotas(Map<String, Integer> quotas) {
+        node.submit(new Command.SetPolicy(Policy.DEFAULT.withQuotas(quotas)));
+    }
+
+    @Test
+    void theOperatorSetsQuotasAndWhatIsAboveThemStays() throws IOException {
+        setQuotas(Map.of("clusters", 2, "ssm.parameters", 1));
+        ecs.createCluster(r -> r.clusterName("a"));
+        ecs.createCluster(r -> r.clusterName("b"));
+        assertThatThrownBy(ecs::createCluster)
+                .isInstanceOf(ClientException.class)
+                .hasMessageContaining("quota of 2 clusters");
+        SsmClient ssm = node.client(SsmClient.builder());
+        ssm.putParameter(r -> r.name("a").type("String").value("v"));
+        assertThatThrownBy(() -> ssm.putParameter(r -> r.name("b").type("String").value("v")))
+                .isInstanceOf(ParameterLimitExceededException.class);
+
+        setQuotas(Map.of("clusters", 1, "ssm.parameters", 2));
+        ssm.putParameter(r -> r.name("b").type("String").value("v"));
+        assertThat(ecs.listClusters().clusterArns()).hasSize(2);
+        ecs.deleteCluster(r -> r.cluster("a"));
+        assertThat(node.restored().client(EcsClient.builder()).listClusters().clusterArns())
+                .hasSize(1);
+    }
+
+    @Test
+    void aDocumentOfTooManyTokensIsRejected() {
+        var attributes = Collections.nCopies(110_000, Attribute.builder().build());
+        assertThatThrownBy(() -> ecs.putAttributes(r -> r.attributes(attributes)))
+                .hasMessageContaining("oken count");
+    }
+
+    private EcsClient in(String region, String account) {
+        return node.client(EcsClient.builder(), region, account);
+    }
+
+    @Test
+    void anAccountStoresInAtMostFiftyFurtherRegions() {
+        for (int i = 0; i < 50; i++) {
+            in("invented-" + i, TestNode.ACCOUNT).createCluster();
+        }
+        EcsClient next = in("invented-50", TestNode.ACCOUNT);
+        assertThatThrownBy(next::createCluster)
+                .isInstanceOf(LimitExceededException.class)
+                .hasMessageContaining("50 regions");
+        assertThat(next.listClusters().clusterArns()).isEmpty();
+        in("invented-0", TestNode.ACCOUNT).createCluster(r -> r.clusterName("second"));
+        in("invented-50", "999999999999").createCluster();
+    }
+}

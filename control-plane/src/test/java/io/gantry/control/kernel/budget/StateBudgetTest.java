@@ -1,0 +1,52 @@
+package io.gantry.control.kernel.budget;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.control.TestNode;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.services.ecs.core.command.ClusterCommand;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.Cluster;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+
+class StateBudgetTest {
+    private final TestNode node = new TestNode();
+
+    private StateBudget budget(long bytes) {
+        return new StateBudget(node.log, node.log::state, bytes, Set.of());
+    }
+
+    @Test
+    void theEstimateFollowsTheStateInAllRegions() {
+        StateBudget budget = budget(1);
+        long before = budget.measure();
+        for (String region : Set.of(TestNode.REGION, "eu-west-1")) {
+            node.client(EcsClient.builder(), region, TestNode.ACCOUNT)
+                    .registerTaskDefinition(
+                            r ->
+                                    r.family("f")
+                                            .containerDefinitions(
+                                                    ContainerDefinition.builder()
+                                                            .name("c")
+                                                            .image("i")
+                                                            .memory(8)
+                                                            .command("x".repeat(50_000))
+                                                            .build()));
+        }
+        assertThat(budget.measure() - before).isBetween(100_000L, 120_000L);
+        assertThat(budget(1).measure()).isEqualTo(budget.measure());
+    }
+
+    @Test
+    void aboveTheBudgetCreatesAreRejectedAndDeletesAreNot() {
+        node.client(EcsClient.builder()).createCluster(r -> r.clusterName("old"));
+        var create = new ClusterCommand.CreateCluster(Cluster.builder().clusterName("new").build());
+        assertThat(budget(1 << 20).admit(create)).isNull();
+        assertThat(budget(1).admit(create).code()).isEqualTo("ServiceQuotaExceededException");
+        assertThat(budget(1).within(new AccountRegion("eu-west-1", TestNode.ACCOUNT)).admit(create))
+                .isNotNull();
+        assertThat(budget(1).admit(new ClusterCommand.DeleteCluster("old"))).isNull();
+    }
+}
