@@ -163,6 +163,7 @@ public record Why(Replica replica) implements OperatorCall {
                                                         each.rollout(),
                                                         each.running(),
                                                         each.pending())));
+        lines.addAll(WhyRollout.lines(state, service, parts));
         service.events().stream().limit(3).forEach(each -> lines.add("It said: " + each.message()));
         if (!service.active() || lanes.isEmpty()) {
             return page(lines, null, null);

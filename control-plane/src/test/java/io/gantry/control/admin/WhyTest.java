@@ -9,6 +9,8 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.operator.OperatorRefused;
 import io.gantry.control.services.ecs.core.Lab;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
+import io.gantry.control.services.ecs.core.reconcile.Reconciler;
+import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskSet;
 import java.util.List;
@@ -60,6 +62,21 @@ class WhyTest {
         assertThat(answer.path("lines").get(0).asString()).contains("1 missing");
         assertThat(answer.path("workers").get(0).path("rank").asInt()).isZero();
         assertThatThrownBy(() -> why("none")).isInstanceOf(OperatorRefused.class);
+    }
+
+    @Test
+    void crashesAreNamedWithTheirExitCode() {
+        lab.worker(4096, 4096, Map.of());
+        lab.createService(app, 1, 100, 200);
+        for (int i = 0; i < 5; i++) {
+            lab.apply(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random));
+            var task = lab.state().aliveOf(Lab.WEB).findFirst().orElseThrow().id();
+            lab.observe(task, Task.Status.RUNNING, null);
+            lab.pass(java.time.Duration.ofSeconds(2));
+            lab.observe(task, Task.Status.STOPPED, 1);
+        }
+        assertThat(why("web").path("lines").toString())
+                .contains("5 tasks of deployment", "after 2 s", "main exited with code 1");
     }
 
     @Test

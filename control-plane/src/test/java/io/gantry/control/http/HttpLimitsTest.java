@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 class HttpLimitsTest {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final String GET = "GET /page HTTP/1.1\r\nhost: x\r\n\r\n";
+
+    @SuppressWarnings("StringConcatToTextBlock") // HTTP needs exact line ends.
     private static final String UPGRADE =
             "GET /socket HTTP/1.1\r\nhost: x\r\nconnection: upgrade\r\nupgrade: websocket\r\n"
                     + "sec-websocket-version: 13\r\nsec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n";

@@ -29,6 +29,8 @@ public final class Checks {
         invariants.add(new RoomOnMachines());
         invariants.add(new PercentagesHold());
         invariants.add(new BreakerTrips());
+        invariants.add(new CrashesAreReported());
+        invariants.add(new OldTasksAreReplaced());
         invariants.add(new CountersAddUp());
         invariants.add(new FencedTasksEnd());
         invariants.add(new DeadlinesPass());

@@ -18,6 +18,8 @@ final class Excuses {
     /** Simulated subnets have the prefix length 28. */
     private static final int ADDRESSES_PER_SUBNET = 11;
 
+    private static final long MAX_HEALTH_MILLIS = 3_600_000;
+
     boolean has(ClusterState state, Service service) {
         if (service.deployments().isEmpty() || !service.spec().placementConstraints().isEmpty()) {
             return true;
@@ -34,7 +36,7 @@ final class Excuses {
         return false;
     }
 
-    /** Its tasks do not start, end by themselves or become unhealthy, again and again. */
+    /** Its tasks do not start, end by themselves or are not healthy, again and again. */
     private static boolean isBad(TaskDefinitionRow definition) {
         return definition.definition().containerDefinitions().stream()
                 .map(ContainerDefinition::image)
@@ -43,6 +45,7 @@ final class Excuses {
                         image ->
                                 image.missing()
                                         || image.lifeMillis() > 0
+                                        || image.healthMillis() > MAX_HEALTH_MILLIS
                                         || image.sickensMillis() > 0);
     }
 

@@ -10,10 +10,16 @@ import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 
 /** Task definitions of all sorts, some of them bad. */
 final class Definitions {
+    private static final String NEVER_HEALTHY = "bad_healthy-999999";
     private static final List<String> GOOD =
             List.of("app", "app_pull-30", "app_stubborn", "app_healthy-20", "other");
     private static final List<String> BAD =
-            List.of("bad_missing", "bad_exit-1_after-5", "bad_after-90", "bad_sick-60");
+            List.of(
+                    "bad_missing",
+                    "bad_exit-1_after-5",
+                    "bad_after-90",
+                    "bad_sick-60",
+                    NEVER_HEALTHY);
 
     private Definitions() {}
 
@@ -26,6 +32,11 @@ final class Definitions {
     /** One for a service that nobody looks after for a while. */
     static RegisterTaskDefinitionRequest steady(String family, SplittableRandom random) {
         return of(family, GOOD.getFirst(), random);
+    }
+
+    /** One for a service whose tasks exit soon after they start. */
+    static RegisterTaskDefinitionRequest crashing(String family, SplittableRandom random) {
+        return of(family, "bad_exit-1_after-2", random);
     }
 
     /** One for a task that ends by itself. */
@@ -42,7 +53,7 @@ final class Definitions {
                         .image(image)
                         .cpu(64 << random.nextInt(4))
                         .memory(64 << random.nextInt(4));
-        if (random.nextInt(3) == 0) {
+        if (random.nextInt(3) == 0 || image.equals(NEVER_HEALTHY)) {
             container.healthCheck(
                     HealthCheck.builder().command("CMD-SHELL", "true").interval(5).build());
         }

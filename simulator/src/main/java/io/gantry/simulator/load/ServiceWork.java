@@ -13,11 +13,15 @@ import software.amazon.awssdk.services.ecs.model.DeleteServiceRequest;
 import software.amazon.awssdk.services.ecs.model.DeleteServiceResponse;
 import software.amazon.awssdk.services.ecs.model.ListServiceDeploymentsRequest;
 import software.amazon.awssdk.services.ecs.model.ListServiceDeploymentsResponse;
+import software.amazon.awssdk.services.ecs.model.ListTasksRequest;
+import software.amazon.awssdk.services.ecs.model.ListTasksResponse;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionResponse;
 import software.amazon.awssdk.services.ecs.model.ServiceDeploymentStatus;
 import software.amazon.awssdk.services.ecs.model.StopServiceDeploymentRequest;
 import software.amazon.awssdk.services.ecs.model.StopServiceDeploymentResponse;
 import software.amazon.awssdk.services.ecs.model.StopServiceDeploymentStopType;
+import software.amazon.awssdk.services.ecs.model.StopTaskRequest;
+import software.amazon.awssdk.services.ecs.model.StopTaskResponse;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceResponse;
 
@@ -52,6 +56,11 @@ final class ServiceWork {
             delete(name, then);
         } else if (draw == 1) {
             stopDeployment(name, then);
+        } else if (draw == 2) {
+            user.call(
+                    Definitions.crashing(name, random),
+                    RegisterTaskDefinitionResponse.class,
+                    _ -> update(name, true, () -> stopOldestTask(name, then)));
         } else if (draw < 5) {
             update(name, false, then);
         } else {
@@ -124,6 +133,24 @@ final class ServiceWork {
                         .force(true)
                         .build();
         user.call(request, DeleteServiceResponse.class, result -> end(name, GONE, result, then));
+    }
+
+    private void stopOldestTask(String name, Runnable then) {
+        user.call(
+                ListTasksRequest.builder().cluster(all.cluster()).serviceName(name).build(),
+                ListTasksResponse.class,
+                result -> {
+                    if (result instanceof Result.Done<ListTasksResponse>(var found)
+                            && !found.taskArns().isEmpty()) {
+                        var stop =
+                                StopTaskRequest.builder()
+                                        .cluster(all.cluster())
+                                        .task(found.taskArns().getFirst());
+                        user.call(stop.build(), StopTaskResponse.class, _ -> then.run());
+                    } else {
+                        then.run();
+                    }
+                });
     }
 
     /** Stops what is under way. */

@@ -76,7 +76,7 @@ final class Wishes {
     /** How a service is deployed. */
     static DeploymentConfiguration ofDeployments(SplittableRandom random) {
         int minimum = List.of(0, 50, 100).get(random.nextInt(3));
-        int maximum = List.of(150, 200).get(random.nextInt(2));
+        int maximum = List.of(150, 200, 100).get(random.nextInt(minimum < 100 ? 3 : 2));
         boolean breaker = random.nextBoolean();
         boolean rollback = random.nextBoolean();
         var configuration =

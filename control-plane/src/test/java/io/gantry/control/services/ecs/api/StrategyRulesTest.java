@@ -100,12 +100,65 @@ class StrategyRulesTest {
         refused(
                 "lifecycleHooks can not be used",
                 d -> d.lifecycleHooks(pause("PRE_SCALE_UP").build()));
-        refused(
-                "deploymentCircuitBreaker can not be used",
-                d ->
-                        d.strategy("BLUE_GREEN")
-                                .bakeTimeInMinutes(0)
-                                .deploymentCircuitBreaker(b -> b.enable(true).rollback(true)));
+    }
+
+    @Test
+    void theCircuitBreakerStaysOnWithEveryStrategy() {
+        update(d -> d.deploymentCircuitBreaker(b -> b.enable(true).rollback(true)));
+        for (String strategy : new String[] {"BLUE_GREEN", "LINEAR", "CANARY"}) {
+            var breaker =
+                    update(d -> d.strategy(strategy).bakeTimeInMinutes(0))
+                            .deploymentCircuitBreaker();
+            assertThat(breaker.enable() && breaker.rollback()).as(strategy).isTrue();
+            var created =
+                    ecs.createService(
+                            r ->
+                                    r.cluster("demo")
+                                            .serviceName(strategy)
+                                            .taskDefinition("web")
+                                            .desiredCount(1)
+                                            .deploymentConfiguration(
+                                                    d ->
+                                                            d.strategy(strategy)
+                                                                    .bakeTimeInMinutes(0)
+                                                                    .deploymentCircuitBreaker(
+                                                                            breaker)));
+            assertThat(created.service().deploymentConfiguration().deploymentCircuitBreaker())
+                    .isEqualTo(breaker);
+        }
+    }
+
+    @Test
+    void minimumAndMaximumOf100AreRejected() {
+        String message = "Both maximumPercent and minimumHealthyPercent cannot be 100";
+        refused(message, d -> d.maximumPercent(100));
+        assertThatThrownBy(
+                        () ->
+                                ecs.createService(
+                                        r ->
+                                                r.cluster("demo")
+                                                        .serviceName("both")
+                                                        .taskDefinition("web")
+                                                        .desiredCount(1)
+                                                        .deploymentConfiguration(
+                                                                d ->
+                                                                        d.minimumHealthyPercent(100)
+                                                                                .maximumPercent(
+                                                                                        100))))
+                .isInstanceOf(InvalidParameterException.class)
+                .hasMessageContaining(message);
+        assertThatThrownBy(
+                        () ->
+                                ecs.createService(
+                                        r ->
+                                                r.cluster("demo")
+                                                        .serviceName("daemon")
+                                                        .taskDefinition("web")
+                                                        .schedulingStrategy("DAEMON")
+                                                        .deploymentConfiguration(
+                                                                d -> d.minimumHealthyPercent(100))))
+                .isInstanceOf(InvalidParameterException.class)
+                .hasMessageContaining(message);
     }
 
     private void refusedHook(String part, DeploymentLifecycleHook.Builder hook) {

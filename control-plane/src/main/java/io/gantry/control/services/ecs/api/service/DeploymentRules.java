@@ -2,6 +2,9 @@ package io.gantry.control.services.ecs.api.service;
 
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.Members;
+import io.gantry.control.services.ecs.core.rollout.Breaker;
+import io.gantry.control.services.ecs.core.rollout.Stages;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DeploymentCircuitBreaker;
@@ -73,7 +76,26 @@ final class DeploymentRules {
         }
         DeploymentConfiguration result = StrategyRules.applied(merged, given);
         check(result);
+        // A service that is stored with these values can still be updated.
+        if (blocksDeployments(result) && !blocksDeployments(before)) {
+            throw ApiErrors.invalid(
+                    "Both maximumPercent and minimumHealthyPercent cannot be 100 as this will block deployments.");
+        }
         return result;
+    }
+
+    private static boolean blocksDeployments(DeploymentConfiguration configuration) {
+        return Objects.equals(configuration.maximumPercent(), 100)
+                && Objects.equals(configuration.minimumHealthyPercent(), 100);
+    }
+
+    /** Rejects what nodes of feature level 1 would ignore. */
+    static void checkLevel(@Nullable DeploymentConfiguration configuration, int level) {
+        if (level < 2 && Stages.apply(configuration) && Breaker.of(configuration, 0).on()) {
+            throw ApiErrors.invalid(
+                    PATH
+                            + "deploymentCircuitBreaker can be used with the deployment strategy ROLLING only until all nodes are upgraded to feature level 2.");
+        }
     }
 
     private static void check(DeploymentConfiguration result) {

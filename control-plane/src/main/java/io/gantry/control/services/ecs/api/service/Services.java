@@ -89,6 +89,7 @@ public final class Services {
                 row == null
                         ? ExternalRules.bare(ServiceRules.spec(request, null, names.root()))
                         : spec(state, request, cluster, row);
+        DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
         quorum.accept(
                 new ServiceCommand.CreateService(
                         key,
@@ -186,6 +187,7 @@ public final class Services {
                                         .networkConfiguration(network)
                                         .build()),
                         request.availabilityZoneRebalancing());
+        DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
         boolean deploys =
                 service.external()
                         || !wanted.equals(running)

@@ -66,9 +66,7 @@ final class StrategyRules {
                 strategy == DeploymentStrategy.CANARY
                         ? canary(before.canaryConfiguration(), given.canaryConfiguration())
                         : null);
-        return merged.deploymentCircuitBreaker(each -> each.enable(false).rollback(false))
-                .earlySuccessCriteria((DeploymentEarlySuccessCriteria) null)
-                .build();
+        return merged.earlySuccessCriteria((DeploymentEarlySuccessCriteria) null).build();
     }
 
     private static void refuseOthers(
@@ -82,10 +80,6 @@ final class StrategyRules {
         }
         if (given.canaryConfiguration() != null && strategy != DeploymentStrategy.CANARY) {
             throw misplaced("canaryConfiguration", String.valueOf(strategy));
-        }
-        var breaker = given.deploymentCircuitBreaker();
-        if (!rolling && breaker != null && Boolean.TRUE.equals(breaker.enable())) {
-            throw misplaced("deploymentCircuitBreaker", String.valueOf(strategy));
         }
         var early = given.earlySuccessCriteria();
         if (!rolling && early != null && Boolean.TRUE.equals(early.enable())) {

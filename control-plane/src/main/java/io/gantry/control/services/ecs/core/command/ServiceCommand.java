@@ -66,7 +66,8 @@ public sealed interface ServiceCommand extends EcsCommand {
      * @param starts tasks of one deployment
      * @param complaint what keeps the service from its goal, in the words of its events, or null
      * @param lane number of the deployment that all this is about, if the service has several side
-     *     by side; 0 for the primary one and whatever it replaces
+     *     by side; 0 for the primary one and whatever it replaces. In a rolling deployment, from
+     *     feature level 2, the earlier deployment whose ended tasks are replaced
      * @param evictions where more of its tasks could have the room of less important ones
      */
     record CommitPlan(

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,34 +35,75 @@ final class DaemonPlan {
     private final Set<WorkerId> wanted;
     private final ServiceTasks census;
 
-    private DaemonPlan(ClusterState state, Service service, TaskDefinitionRow definition) {
+    private DaemonPlan(
+            ClusterState state,
+            ServiceTasks census,
+            Service service,
+            TaskDefinitionRow definition) {
         this.state = state;
         this.service = service;
         this.definition = definition;
-        this.census = ServiceTasks.of(state, service);
+        this.census = census;
         this.wanted = Daemons.wanted(state, service, definition);
     }
 
     /** Null when there is nothing to do now. */
     static @Nullable CommitPlan next(ClusterState state, Service service, IdSource ids) {
+        ServiceTasks census = ServiceTasks.of(state, service);
+        SourceRevision source = SourceRevision.of(census);
+        if (source != null && source.startable() > 0) {
+            DaemonPlan earlier = of(state, census, source.asService(state));
+            CommitPlan plan = earlier == null ? null : earlier.replace(source.startable(), ids);
+            if (plan != null) {
+                return plan;
+            }
+        }
+        DaemonPlan primary = of(state, census, service);
+        return primary == null ? null : primary.next(ids);
+    }
+
+    private static @Nullable DaemonPlan of(
+            ClusterState state, ServiceTasks census, Service service) {
         TaskDefinitionRow definition =
                 state.taskDefinitions().get(service.primary().taskDefinition());
-        return definition == null ? null : new DaemonPlan(state, service, definition).next(ids);
+        return definition == null ? null : new DaemonPlan(state, census, service, definition);
+    }
+
+    /** Starts the tasks that an earlier revision has lost, where the service still wants one. */
+    private @Nullable CommitPlan replace(int count, IdSource ids) {
+        DaemonPlan primary = of(state, census, census.service());
+        List<WorkerId> places =
+                places(
+                        new ArrayList<>(),
+                        count,
+                        id -> primary != null && primary.wanted.contains(id));
+        return places.isEmpty()
+                ? null
+                : new CommitPlan(
+                        service.key(),
+                        census.service().version(),
+                        Launches.of(state, service, definition),
+                        starts(places, ids),
+                        List.of(),
+                        null,
+                        service.primary().number(),
+                        List.of());
+    }
+
+    private List<Start> starts(List<WorkerId> places, IdSource ids) {
+        return places.stream()
+                .map(worker -> new Start(ids.task(), worker, Launches.containers(definition, ids)))
+                .toList();
     }
 
     private @Nullable CommitPlan next(IdSource ids) {
         var refusals = new ArrayList<Refusal>();
-        List<Start> starts =
-                places(refusals).stream()
-                        .map(
-                                worker ->
-                                        new Start(
-                                                ids.task(),
-                                                worker,
-                                                Launches.containers(definition, ids)))
-                        .toList();
+        List<Start> starts = starts(places(refusals, census.startable(), _ -> true), ids);
         List<TaskId> stops = stops();
-        String complaint = complaint(refusals);
+        String complaint =
+                refusals.isEmpty() && starts.isEmpty() && stops.isEmpty()
+                        ? Obstacles.unreported(state, census)
+                        : complaint(refusals);
         boolean isNew = complaint != null && !service.hasSaid(complaint, state.nowMillis());
         // The judge counts again with each plan, also with one that says nothing else.
         boolean miscounted = wanted.size() != service.desiredCount();
@@ -82,7 +124,7 @@ final class DaemonPlan {
     }
 
     /** Machines that lack their task; one on which a task still stops has to wait. */
-    private List<WorkerId> places(List<Refusal> refusals) {
+    private List<WorkerId> places(List<Refusal> refusals, int count, Predicate<WorkerId> allowed) {
         if (service.primary().stalled()
                 || state.nowMillis() < service.primary().notBeforeMillis()) {
             return List.of();
@@ -97,9 +139,9 @@ final class DaemonPlan {
                         Capacity.of(Launches.launchType(service.spec()), null),
                         Launches.footprint(state, service, definition));
         var places = new ArrayList<WorkerId>();
-        int most = Math.min(Reconciler.MAX_STARTS, census.startable());
+        int most = Math.min(Reconciler.MAX_STARTS, count);
         for (WorkerId id : wanted) {
-            if (occupied.contains(id) || places.size() >= most) {
+            if (occupied.contains(id) || !allowed.test(id) || places.size() >= most) {
                 continue;
             }
             Worker worker = Check.present(state.workers().get(id), id);

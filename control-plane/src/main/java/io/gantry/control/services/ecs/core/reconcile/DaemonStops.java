@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.reconcile;
 
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.services.ecs.core.state.Task;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -16,7 +17,7 @@ public final class DaemonStops {
     private final Predicate<WorkerId> wanted;
     private final Predicate<WorkerId> busy;
     private final Map<WorkerId, Task> keepers = new HashMap<>();
-    private int healthy;
+    private final HealthyMinimum minimum;
 
     /**
      * Counts from a census.
@@ -29,13 +30,15 @@ public final class DaemonStops {
         this.census = census;
         this.wanted = wanted;
         this.busy = busy;
-        this.healthy = census.healthy();
+        this.minimum = new HealthyMinimum(census);
         tasks().forEach(task -> keepers.merge(task.worker(), task, this::better));
     }
 
     /** All tasks of the service that should run, those of earlier deployments included. */
     Stream<Task> tasks() {
-        return Stream.concat(census.leaving().stream(), census.current().stream());
+        // Those that are not healthy come first, so that they are the ones to go.
+        return Stream.concat(census.leaving().stream(), census.current().stream())
+                .sorted(Comparator.comparing(task -> census.level() >= 2 && census.healthy(task)));
     }
 
     /** The one of the primary deployment stays, and among those the one that was there first. */
@@ -49,15 +52,14 @@ public final class DaemonStops {
         if (census.isProtected(task)) {
             return false;
         }
-        boolean counts = census.healthy(task);
-        if (!mayGo(task, counts)) {
+        if (!mayGo(task)) {
             return false;
         }
-        healthy -= counts ? 1 : 0;
+        minimum.stopped(task);
         return true;
     }
 
-    private boolean mayGo(Task task, boolean counts) {
+    private boolean mayGo(Task task) {
         if (!wanted.test(task.worker())) {
             return !busy.test(task.worker());
         }
@@ -66,6 +68,6 @@ public final class DaemonStops {
         }
         var primary = census.service().primary();
         boolean outdated = task.deployment() != primary.number() && !primary.stalled();
-        return (outdated || census.failing(task)) && (!counts || healthy > census.minimumHealthy());
+        return (outdated || census.failing(task)) && minimum.canSpare(task);
     }
 }

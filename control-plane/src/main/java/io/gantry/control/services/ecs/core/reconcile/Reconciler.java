@@ -37,6 +37,7 @@ public final class Reconciler {
     private final ClusterState state;
     private final Service service;
     private final ServiceTasks census;
+    private final @Nullable SourceRevision source;
     private final IdSource ids;
     private final RandomGenerator random;
 
@@ -54,6 +55,7 @@ public final class Reconciler {
         this.state = state;
         this.service = service;
         this.census = ServiceTasks.of(state, service);
+        this.source = SourceRevision.of(census);
         this.ids = ids;
         this.random = random;
     }
@@ -98,10 +100,54 @@ public final class Reconciler {
 
     /** A deployment that has failed wants no more tasks. */
     private int missing() {
-        return service.primary().stalled() ? 0 : census.missing();
+        return (service.primary().stalled() ? 0 : census.missing()) + replacements();
+    }
+
+    private int replacements() {
+        return source == null ? 0 : source.startable();
     }
 
     private @Nullable CommitPlan next() {
+        CommitPlan replacing = source == null ? null : replace(source);
+        if (replacing != null && source != null && source.hasPriority()) {
+            return replacing;
+        }
+        CommitPlan plan = advance();
+        return plan == null ? replacing : plan;
+    }
+
+    /** Starts the tasks that an earlier revision has lost. */
+    private @Nullable CommitPlan replace(SourceRevision from) {
+        int count = from.startable();
+        TaskDefinitionRow definition =
+                state.taskDefinitions().get(from.deployment().taskDefinition());
+        if (count == 0 || definition == null) {
+            return null;
+        }
+        Service earlier = from.asService(state);
+        long number = from.deployment().number();
+        List<Task> own = census.all().filter(task -> task.deployment() == number).toList();
+        SplitPlan plan =
+                SplitPlan.of(
+                        state, demand(earlier, definition, count), split(earlier, own), random);
+        String complaint = plan.unplaced() > 0 ? unplaced(earlier, plan) : null;
+        if (plan.places().isEmpty()
+                && (complaint == null || service.hasSaid(complaint, state.nowMillis()))) {
+            return null;
+        }
+        return new CommitPlan(
+                service.key(),
+                service.version(),
+                Launches.of(state, earlier, definition),
+                starts(earlier, plan, definition, false),
+                List.of(),
+                complaint,
+                number,
+                List.of());
+    }
+
+    /** The next step of the primary deployment. */
+    private @Nullable CommitPlan advance() {
         TaskDefinitionRow definition =
                 state.taskDefinitions().get(service.primary().taskDefinition());
         if (definition == null) {
@@ -113,9 +159,13 @@ public final class Reconciler {
         SplitPlan moved = count > 0 || !stops.isEmpty() ? null : moved(definition);
         SplitPlan plan =
                 moved == null
-                        ? SplitPlan.of(state, demand(definition, count), split(), random)
+                        ? SplitPlan.of(
+                                state,
+                                demand(service, definition, count),
+                                split(service, census.sound()),
+                                random)
                         : moved;
-        List<Start> starts = starts(plan, definition, moved != null);
+        List<Start> starts = starts(service, plan, definition, moved != null);
         Preemption preemption = moved == null ? preemption(plan) : Preemption.NONE;
         String complaint = complaint(plan, stops, preemption.helped());
         boolean isSaid = complaint != null && service.hasSaid(complaint, state.nowMillis());
@@ -144,7 +194,8 @@ public final class Reconciler {
         return Preemption.plan(state, plan.shortages(), Math.toIntExact(soon), random);
     }
 
-    private List<Start> starts(SplitPlan plan, TaskDefinitionRow definition, boolean balancing) {
+    private List<Start> starts(
+            Service service, SplitPlan plan, TaskDefinitionRow definition, boolean balancing) {
         Iterator<TaskId> tasks = ids.tasks(plan.places().size()).iterator();
         return plan.places().stream()
                 .map(
@@ -157,7 +208,7 @@ public final class Reconciler {
                 .toList();
     }
 
-    private Demand demand(TaskDefinitionRow definition, int count) {
+    private Demand demand(Service service, TaskDefinitionRow definition, int count) {
         return new Demand(
                 service.key().cluster(),
                 Launches.footprint(state, service, definition),
@@ -173,14 +224,17 @@ public final class Reconciler {
     private @Nullable SplitPlan moved(TaskDefinitionRow definition) {
         Move move = ZoneBalance.next(state, census, definition);
         return move == null
-                ? Rebalance.next(state, census, demand(definition, 1), random)
-                : SplitPlan.of(state, demand(definition, move.count()).on(move.capacity()), random);
+                ? Rebalance.next(state, census, demand(service, definition, 1), random)
+                : SplitPlan.of(
+                        state,
+                        demand(service, definition, move.count()).on(move.capacity()),
+                        random);
     }
 
-    /** The tasks of the primary deployment count, so that it keeps the ratio by itself. */
-    private @Nullable Split split() {
+    /** The tasks of one deployment count, so that it keeps the ratio by itself. */
+    private static @Nullable Split split(Service service, List<Task> tasks) {
         List<CapacityProviderStrategyItem> strategy = service.spec().capacityProviderStrategy();
-        return strategy.isEmpty() ? null : Split.of(strategy, census.sound());
+        return strategy.isEmpty() ? null : Split.of(strategy, tasks);
     }
 
     /** Unhealthy tasks are replaced before they are stopped, as far as the maximum lets us. */
@@ -190,15 +244,12 @@ public final class Reconciler {
             return 0;
         }
         return Math.min(
-                Math.min(MAX_STARTS, census.startable()), Math.min(census.missing(), room()));
-    }
-
-    private int room() {
-        return service.maximum() - census.alive();
+                Math.min(MAX_STARTS, census.startable()),
+                Math.min(census.missing(), census.room() - replacements()));
     }
 
     private List<TaskId> stops() {
-        var budget = new StopBudget(census);
+        var budget = new StopBudget(state, census);
         var stops = new ArrayList<TaskId>();
         stopCandidates().filter(budget::allows).map(Task::id).forEach(stops::add);
         return stops;
@@ -209,7 +260,11 @@ public final class Reconciler {
      * others in its place, then what has to be replaced.
      */
     private Stream<Task> stopCandidates() {
-        boolean stuck = !service.primary().stalled() && census.missing() > 0 && room() <= 0;
+        boolean lacks =
+                service.primary().stalled()
+                        ? source != null && source.missing() > 0
+                        : census.missing() > 0;
+        boolean stuck = lacks && service.maximum() <= census.alive();
         int sick = stuck ? Math.max(1, census.replaced()) : census.replaced();
         var order = new StopOrder(state, census, random);
         Stream<Task> surplus = census.excess() == 0 ? Stream.of() : surplus(order);
@@ -229,45 +284,16 @@ public final class Reconciler {
 
     private @Nullable String complaint(SplitPlan plan, List<TaskId> stops, int helped) {
         if (plan.unplaced() > helped) {
-            return "was unable to place a task because no container instance met all of its"
-                    + " requirements. Reason: "
-                    + reason(plan);
+            return unplaced(service, plan);
         }
-        if (!stops.isEmpty() || !plan.places().isEmpty() || helped > 0) {
-            return null;
-        }
-        boolean forGood =
-                !service.primary().stalled()
-                        && census.missing() > 0
-                        && room() <= 0
-                        && service.maximum() <= service.minimumHealthy()
-                        && census.alive() == census.healthy();
-        return forGood
-                ? "was unable to stop or start tasks during a deployment because of the service"
-                        + " deployment configuration. Update the minimumHealthyPercent or"
-                        + " maximumPercent value and try again."
-                : heldBack();
+        return !stops.isEmpty() || !plan.places().isEmpty() || helped > 0
+                ? null
+                : Obstacles.unreported(state, census);
     }
 
-    /** A deployment that would shrink now if its tasks were not protected. */
-    private @Nullable String heldBack() {
-        var budget = new StopBudget(census);
-        long primary = service.primary().number();
-        return Stream.concat(census.sound().stream(), census.leaving().stream())
-                .filter(task -> census.stays(task) || task.deployment() != primary)
-                .filter(task -> census.isProtected(task) && budget.affords(task))
-                .findFirst()
-                .map(
-                        task ->
-                                ("service %s was unable to reach steady state because task set"
-                                                + " (ecs-svc/%d) was unable to scale in. Reason: The"
-                                                + " number of protected tasks are more than the"
-                                                + " desired count of tasks.")
-                                        .formatted(service.key().name(), task.deployment()))
-                .orElse(null);
-    }
-
-    private String reason(SplitPlan plan) {
-        return plan.reason(Launches.launchType(service.spec()));
+    private static String unplaced(Service service, SplitPlan plan) {
+        return "was unable to place a task because no container instance met all of its"
+                + " requirements. Reason: "
+                + plan.reason(Launches.launchType(service.spec()));
     }
 }

@@ -9,6 +9,7 @@ import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Health;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param nowMillis the time at which they are counted
  * @param lost those whose worker is lost, and that have not been replaced
  * @param waiting those on draining machines whose turn to be replaced has not come
+ * @param stopping those that were told to stop and have not yet; in no other group
+ * @param level the feature level, which decides by which rules they are counted
  */
 public record ServiceTasks(
         Service service,
@@ -35,7 +38,9 @@ public record ServiceTasks(
         Set<WorkerId> draining,
         long nowMillis,
         List<Task> lost,
-        Set<TaskId> waiting) {
+        Set<TaskId> waiting,
+        List<Task> stopping,
+        int level) {
     /**
      * A task without health checks counts as healthy so long after it reached RUNNING.
      *
@@ -50,6 +55,7 @@ public record ServiceTasks(
         draining = Set.copyOf(draining);
         lost = List.copyOf(lost);
         waiting = Set.copyOf(waiting);
+        stopping = List.copyOf(stopping);
     }
 
     /** Counts the tasks of a service in a state. */
@@ -74,8 +80,8 @@ public record ServiceTasks(
             Stream<Task> tasks,
             Function<WorkerId, @Nullable Worker> workers,
             long nowMillis) {
-        List<Task> all =
-                tasks.filter(task -> task.alive() && task.wanted() && isOf(service, task)).toList();
+        List<Task> alive = tasks.filter(task -> task.alive() && isOf(service, task)).toList();
+        List<Task> all = alive.stream().filter(Task::wanted).toList();
         List<Task> wanted = all.stream().filter(task -> !task.lost()).toList();
         var draining = new HashSet<WorkerId>();
         var waiting = new HashSet<TaskId>();
@@ -102,7 +108,9 @@ public record ServiceTasks(
                 draining,
                 nowMillis,
                 all.stream().filter(Task::lost).toList(),
-                waiting);
+                waiting,
+                alive.stream().filter(task -> !task.wanted() && !task.lost()).toList(),
+                state.level());
     }
 
     /** Side by side, each revision or task set counts its own tasks alone. */
@@ -117,8 +125,17 @@ public record ServiceTasks(
      * the primary deployment has failed for good, all that still runs stays.
      */
     boolean stays(Task task) {
-        return isStaying(
-                task, service, draining.contains(task.worker()) && !waiting.contains(task.id()));
+        return isStaying(task, service, isDrained(task));
+    }
+
+    /** Whether it is the task's turn to leave a draining container instance. */
+    boolean isDrained(Task task) {
+        return draining.contains(task.worker()) && !waiting.contains(task.id());
+    }
+
+    /** Tasks that should run, of all revisions. */
+    Stream<Task> all() {
+        return Stream.concat(current.stream(), leaving.stream());
     }
 
     private static boolean isStaying(Task task, Service service, boolean driven) {
@@ -132,26 +149,64 @@ public record ServiceTasks(
         return current.size() + leaving.size();
     }
 
+    /**
+     * Whether the maximum allows no extra task, so that one starts only when another has stopped.
+     */
+    public boolean isExclusive() {
+        return level >= 2 && service.maximum() <= service.desiredCount();
+    }
+
+    /** How many more tasks the maximum allows. */
+    public int room() {
+        return service.maximum() - alive() - (isExclusive() ? stopping.size() : 0);
+    }
+
     /** Tasks that count towards the healthy minimum. */
     public int healthy() {
-        return Math.toIntExact(
-                Stream.concat(current.stream(), leaving.stream()).filter(this::healthy).count());
+        return Math.toIntExact(all().filter(this::healthy).count());
+    }
+
+    /** Whether a task counts towards the healthy minimum. */
+    public boolean healthy(Task task) {
+        // Nodes of feature level 1 count every leaving task that has not failed a check.
+        return (level < 2 && !stays(task)) ? runs(task) : TaskHealth.isHealthy(task, nowMillis);
+    }
+
+    /** Healthy tasks of one deployment. */
+    public long healthyOf(Deployment deployment) {
+        return all().filter(task -> task.deployment() == deployment.number() && healthy(task))
+                .count();
+    }
+
+    /** Ranks deployments by their healthy tasks; among equals, the completed one is highest. */
+    public Comparator<Deployment> byHealthyTasks() {
+        return Comparator.comparingLong(this::healthyOf)
+                .thenComparing(each -> each.number() == service.course().completed())
+                .thenComparingInt(Deployment::running);
+    }
+
+    int presumedHealthy() {
+        return Math.toIntExact(all().filter(this::presumedHealthy).count());
     }
 
     /**
-     * Whether a task counts towards the healthy minimum. A new one has to show that it works; one
-     * that leaves is believed until a check says otherwise.
+     * Whether a task is healthy, or is leaving and too young to tell while its revision is not
+     * known to be broken. Such a task is kept until a healthy one replaces it, but makes up for
+     * none.
      */
-    public boolean healthy(Task task) {
-        if (task.last() != Status.RUNNING) {
-            return false;
+    boolean presumedHealthy(Task task) {
+        if (healthy(task)) {
+            return true;
         }
-        if (!stays(task)) {
-            return task.health() != Health.UNHEALTHY;
-        }
-        return task.checked()
-                ? task.passing()
-                : nowMillis - task.times().startedAt() >= UNCHECKED_HEALTHY_MILLIS;
+        Deployment deployment = service.deployment(task.deployment());
+        return !stays(task)
+                && runs(task)
+                && deployment != null
+                && SourceRevision.isEligible(deployment);
+    }
+
+    static boolean runs(Task task) {
+        return task.last() == Status.RUNNING && !isUnhealthy(task);
     }
 
     /** Tasks that may stay and have not failed their health checks. */
@@ -163,8 +218,12 @@ public record ServiceTasks(
      * Tasks that the scheduler must leave running. Where a deployment goes a few tasks at a time,
      * no more of the earlier ones than those few may be gone.
      */
-    int minimumHealthy() {
-        int share = service.minimumHealthy();
+    public int minimumHealthy() {
+        // Above the desired count, the last old tasks could never stop.
+        int share =
+                level < 2
+                        ? service.minimumHealthy()
+                        : Math.min(service.minimumHealthy(), service.desiredCount());
         Integer most = atATime();
         return most == null ? share : Math.max(share, service.desiredCount() - most);
     }

@@ -35,7 +35,7 @@ public final class StartBudget {
         Service service = census.service();
         // A deployment that has failed wants no more tasks.
         this.missing = service.primary().stalled() ? 0 : census.missing();
-        this.room = service.maximum() - alive;
+        this.room = census.isExclusive() ? census.room() : service.maximum() - alive;
         this.startable = census.startable();
         this.moves = ZoneBalance.mayStart(census) ? Integer.MAX_VALUE : moves;
         List<CapacityProviderStrategyItem> strategy = service.spec().capacityProviderStrategy();

@@ -1,8 +1,8 @@
 package io.gantry.control.services.ecs.core.reconcile;
 
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
-import io.gantry.control.services.ecs.core.state.Task.Status;
-import java.util.stream.Stream;
 
 /**
  * Which tasks of a service may be stopped without falling below its healthy minimum. Both the
@@ -10,19 +10,39 @@ import java.util.stream.Stream;
  */
 public final class StopBudget {
     private final ServiceTasks census;
-    private int healthy;
+    private final HealthyMinimum minimum;
+    private int spareAcrossLanes;
     private int running;
     private int excess;
 
-    public StopBudget(ServiceTasks census) {
+    public StopBudget(ClusterState state, ServiceTasks census) {
         this.census = census;
-        this.healthy = census.healthy();
-        this.running =
-                Math.toIntExact(
-                        Stream.concat(census.current().stream(), census.leaving().stream())
-                                .filter(StopBudget::runs)
-                                .count());
+        this.minimum = new HealthyMinimum(census);
+        this.spareAcrossLanes = spareAcrossLanes(state, census);
+        this.running = Math.toIntExact(census.all().filter(ServiceTasks::runs).count());
         this.excess = census.excess();
+    }
+
+    /**
+     * A revision that a deployment by stages removes keeps the healthy tasks that the service
+     * needs.
+     */
+    static int spareAcrossLanes(ClusterState state, ServiceTasks lane) {
+        Service service = lane.service();
+        boolean removed =
+                lane.level() >= 2 && service.course().staged() && service.desiredCount() == 0;
+        Service whole = removed && lane.alive() > 0 ? state.services().get(service.key()) : null;
+        if (whole == null) {
+            return Integer.MAX_VALUE;
+        }
+        var all =
+                ServiceTasks.of(
+                        state,
+                        whole,
+                        state.aliveOf(whole.key()),
+                        state.workers()::get,
+                        lane.nowMillis());
+        return all.healthy() - all.minimumHealthy();
     }
 
     /** Whether the task may be stopped; if so, it counts as stopped from now on. */
@@ -35,24 +55,22 @@ public final class StopBudget {
         boolean sound = census.stays(task) && !census.failing(task);
         boolean counts = census.healthy(task);
         boolean allowed =
-                sound
-                        ? excess > 0 && !isNeeded(task, counts)
-                        : !counts || healthy > census.minimumHealthy();
+                (sound ? excess > 0 && !isNeeded(task, counts) : minimum.canSpare(task))
+                        && (!counts || spareAcrossLanes > 0);
         if (allowed) {
             excess -= sound ? 1 : 0;
-            healthy -= counts ? 1 : 0;
-            running -= runs(task) ? 1 : 0;
+            spareAcrossLanes -= counts ? 1 : 0;
+            running -= ServiceTasks.runs(task) ? 1 : 0;
+            minimum.stopped(task);
         }
         return allowed;
     }
 
     /** New tasks that run have not proved healthy, but are better than some that do not run yet. */
     private boolean isNeeded(Task task, boolean counts) {
-        return (counts && healthy <= leastHealthy()) || (runs(task) && running <= leastHealthy());
-    }
-
-    private static boolean runs(Task task) {
-        return task.last() == Status.RUNNING && !ServiceTasks.isUnhealthy(task);
+        return (counts && minimum.healthy() <= leastHealthy())
+                || (ServiceTasks.runs(task) && running <= leastHealthy())
+                || minimum.wouldBeReplaced(task);
     }
 
     /** More than the service wants it need not have, whatever its percentages say. */

@@ -71,6 +71,15 @@ final class StopOrder {
         return Comparator.comparing((Task task) -> task.last() == Status.RUNNING)
                 .thenComparing(task -> !ServiceTasks.isUnhealthy(task))
                 .thenComparing(census::healthy)
-                .thenComparing(task -> !census.draining().contains(task.worker()));
+                .thenComparing(task -> !census.draining().contains(task.worker()))
+                .thenComparingInt(this::revisionAge);
+    }
+
+    /** Later revisions have had less time to show that they work. */
+    private int revisionAge(Task task) {
+        return Math.toIntExact(
+                census.service().deployments().stream()
+                        .takeWhile(each -> each.number() != task.deployment())
+                        .count());
     }
 }

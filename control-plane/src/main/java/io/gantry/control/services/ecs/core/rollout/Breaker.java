@@ -3,18 +3,16 @@ package io.gantry.control.services.ecs.core.rollout;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DeploymentCircuitBreaker;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
-import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 import software.amazon.awssdk.services.ecs.model.ThresholdConfiguration;
 import software.amazon.awssdk.services.ecs.model.ThresholdType;
 
 /**
- * When a rolling deployment has failed. Until one of its tasks runs, tasks count that do not reach
- * RUNNING; from then on, those that are replaced because of their health checks.
+ * When a deployment has failed. Until one of its tasks runs, tasks count that do not reach RUNNING;
+ * always, those that exit before they are healthy or are replaced because of their health checks.
  *
  * @param rollsBack whether the service then goes back to what it was
- * @param resets whether a task that proves healthy makes earlier failures forgotten: one without
- *     health checks when it reaches RUNNING, others when they pass. Without that, tasks that do not
- *     start count also when others run.
+ * @param resets whether a task that becomes healthy resets the count. Without that, tasks that do
+ *     not start count also when others run.
  * @param threshold so many failures are too many
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/deployment-circuit-breaker.html">How
@@ -31,9 +29,8 @@ public record Breaker(boolean on, boolean rollsBack, boolean resets, int thresho
         if (configuration == null || breaker == null || !Boolean.TRUE.equals(breaker.enable())) {
             return new Breaker(false, false, true, 0);
         }
-        DeploymentStrategy strategy = configuration.strategy();
         return new Breaker(
-                strategy == null || strategy == DeploymentStrategy.ROLLING,
+                true,
                 Boolean.TRUE.equals(breaker.rollback()),
                 !Boolean.FALSE.equals(breaker.resetOnHealthyTask()),
                 threshold(breaker, desired));

@@ -83,7 +83,7 @@ final class Hooks {
         return hash ^ (hash >>> 33);
     }
 
-    private static boolean waits(Hook hook) {
+    static boolean waits(Hook hook) {
         return hook.status() == HookStatus.AWAITING_ACTION
                 || hook.status() == HookStatus.IN_PROGRESS;
     }

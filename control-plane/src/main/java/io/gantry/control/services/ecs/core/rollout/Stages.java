@@ -229,6 +229,22 @@ public final class Stages {
         return next.weighing(next.test(), Weights.production(configuration, next.step()));
     }
 
+    /** A sentence for each life-cycle hook that the deployment waits for. */
+    public static List<String> awaitedHooks(Staging staging) {
+        return staging.hooks().stream()
+                .filter(Hooks::waits)
+                .map(
+                        hook ->
+                                "is waiting in the stage %s for %s lifecycle hook %s."
+                                        .formatted(
+                                                staging.stage(),
+                                                hook.pause()
+                                                        ? "ContinueServiceDeployment on"
+                                                        : "the answer of",
+                                                hook.id()))
+                .toList();
+    }
+
     /** When to look again at the latest, in milliseconds since the epoch; 0 for never. */
     public static long wakesAt(ServiceDeployment row, Staging staging) {
         return switch (staging.phase()) {

@@ -210,6 +210,11 @@ public record Deployment(
         return failing(new Failures(0, 0, failures.counted()));
     }
 
+    /** Takes the latest tasks that never reached RUNNING off the circuit breaker's count. */
+    public Deployment withoutStartFailures() {
+        return failing(new Failures(0, 0, Math.max(0, failures.counted() - failures.inARow())));
+    }
+
     /** A task has proved healthy: the circuit breaker begins anew. */
     public Deployment proving() {
         return failing(new Failures(failures.inARow(), failures.notBeforeMillis(), 0));

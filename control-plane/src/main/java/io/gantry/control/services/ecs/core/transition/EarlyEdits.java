@@ -6,7 +6,6 @@ import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
 import io.gantry.control.services.ecs.core.state.Service;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Finds rolling deployments that have succeeded by criteria of their own. */
 final class EarlyEdits {
@@ -28,14 +27,8 @@ final class EarlyEdits {
         return criteria != null
                 && primary.rollout() == Rollout.IN_PROGRESS
                 && primary.running() >= criteria.needed()
-                && healthyOf(primary, census.get()) >= criteria.needed()
+                && census.get().healthyOf(primary) >= criteria.needed()
                 && !releases.bakes(service)
                 && !(criteria.cleansFirst() && service.deployments().size() > 1);
-    }
-
-    private static long healthyOf(Deployment deployment, ServiceTasks census) {
-        return Stream.concat(census.current().stream(), census.leaving().stream())
-                .filter(task -> task.deployment() == deployment.number() && census.healthy(task))
-                .count();
     }
 }

@@ -58,6 +58,9 @@ final class ObservationEdits {
         if (after.service() != null && after.last() != before.last()) {
             edit.services().taskMoved(after);
         }
+        if (before.wanted() && StopCause.EXITED.equals(after.stopCode())) {
+            edit.services().taskExited(before, after);
+        }
         if (TaskFailures.provesHealthy(before, after)) {
             edit.services().taskProved(after);
         }

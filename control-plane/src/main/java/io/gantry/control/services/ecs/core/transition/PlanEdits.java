@@ -1,14 +1,17 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.TaskId;
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Start;
 import io.gantry.control.services.ecs.core.reconcile.Lanes;
+import io.gantry.control.services.ecs.core.reconcile.Obstacles;
 import io.gantry.control.services.ecs.core.reconcile.Rebalance;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
+import io.gantry.control.services.ecs.core.reconcile.SourceRevision;
 import io.gantry.control.services.ecs.core.reconcile.StartBudget;
 import io.gantry.control.services.ecs.core.reconcile.StopBudget;
 import io.gantry.control.services.ecs.core.schedule.Claims;
@@ -21,6 +24,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,12 +75,12 @@ final class PlanEdits {
         }
         Service lane = Lanes.find(service, plan.lane());
         if (lane == null) {
-            return Transaction.refused(
-                    Cause.STALE, "The service is deployed in another way by now.");
+            return commitReplacements(plan, service);
         }
         edit.serviceRows().put(service.key(), service.planned());
         releases.begun(service);
         var census = census(lane, edit.before.aliveOf(service.key()));
+        lookWhenSlow(plan, census);
         if (service.daemon()) {
             return new DaemonEdits(edit).commit(plan, census, task -> replace(task, census), diary);
         }
@@ -103,6 +107,48 @@ final class PlanEdits {
         return new EcsReply.Started(started, refused);
     }
 
+    /** Validates a plan that starts tasks of the source revision of a rolling deployment. */
+    private Reply commitReplacements(CommitPlan plan, Service service) {
+        var census = census(service, edit.before.aliveOf(service.key()));
+        SourceRevision source = SourceRevision.of(census);
+        if (source == null || source.deployment().number() != plan.lane()) {
+            return Transaction.refused(
+                    Cause.STALE, "The service is deployed in another way by now.");
+        }
+        edit.serviceRows().put(service.key(), service.planned());
+        Service earlier = source.asService(edit.before);
+        int allowed = source.startable();
+        var occupied = new HashSet<WorkerId>();
+        edit.before.aliveOf(service.key()).map(Task::worker).forEach(occupied::add);
+        var started = new ArrayList<TaskId>();
+        var refused = new ArrayList<TaskId>();
+        for (Start start : plan.starts()) {
+            boolean placed =
+                    started.size() < allowed
+                            && (!service.daemon() || occupied.add(start.worker()))
+                            && edit.tasks()
+                                    .place(
+                                            service.key().cluster(),
+                                            source.deployment().taskDefinition(),
+                                            plan.launch(),
+                                            start,
+                                            earlier);
+            (placed ? started : refused).add(start.task());
+        }
+        census.lost().stream().limit(started.size()).forEach(new LossEdits(edit)::giveUp);
+        diary.planned(census, started, List.of(), plan);
+        edit.touch(service.key());
+        return new EcsReply.Started(started, refused);
+    }
+
+    /** Reconciles again when the tasks of a plan would be reported as slow to start or stop. */
+    private void lookWhenSlow(CommitPlan plan, ServiceTasks census) {
+        boolean acts = !plan.starts().isEmpty() || !plan.stops().isEmpty();
+        if (census.level() >= 2 && acts && Obstacles.isRollingOut(census)) {
+            edit.services().lookAgain(plan.service(), Obstacles.SLOW_MILLIS);
+        }
+    }
+
     /** Lost tasks are kept no longer than nothing runs in their place. */
     private void giveUpReplaced(ServiceTasks census, int started) {
         int stillMissing = Math.max(0, census.missing() - started);
@@ -112,7 +158,7 @@ final class PlanEdits {
     }
 
     private List<Task> judgeStops(CommitPlan plan, ServiceTasks census) {
-        var budget = new StopBudget(census);
+        var budget = new StopBudget(edit.before, census);
         return plan.stops().stream()
                 .flatMap(id -> Stream.ofNullable(edit.taskRows().get(id)))
                 .filter(task -> plan.service().equals(task.service()))

@@ -23,8 +23,8 @@ import io.gantry.control.services.ecs.core.state.ServiceRevision;
  *     breaker</a>
  */
 final class RollbackEdits {
-    private static final String BREAKER = "ECS deployment circuit breaker: ";
-    private static final String EXCEEDED = " because the circuit breaker threshold was exceeded.";
+    static final String BREAKER = "ECS deployment circuit breaker: ";
+    static final String EXCEEDED = " because the circuit breaker threshold was exceeded.";
 
     private final Transaction edit;
     private final ServiceEventWriter diary;
@@ -45,7 +45,7 @@ final class RollbackEdits {
                 : row.tried(new Trial(target.failed(), breaker.threshold(), false));
     }
 
-    private static Breaker breaker(Service service) {
+    static Breaker breaker(Service service) {
         return Breaker.of(service.spec().deploymentConfiguration(), service.desiredCount());
     }
 
@@ -57,7 +57,7 @@ final class RollbackEdits {
         };
     }
 
-    private static boolean isTripped(Service service) {
+    static boolean isTripped(Service service) {
         Breaker breaker = breaker(service);
         Deployment primary = service.primary();
         return breaker.on()

@@ -8,6 +8,7 @@ import io.gantry.control.services.ecs.core.command.ServiceCommand.CreateService;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.DeleteService;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.UpdateService;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
+import io.gantry.control.services.ecs.core.reconcile.SourceRevision;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
@@ -180,14 +181,30 @@ final class ServiceEdits {
         }
         if (update.deployment() != 0 && wanted != null) {
             return releases.begin(
-                    changed.deploying(
-                            Deployment.begin(
-                                    update.deployment(),
-                                    wanted,
-                                    update.desiredCount(),
-                                    edit.nowMillis)));
+                    superseded(
+                            changed.deploying(
+                                    Deployment.begin(
+                                            update.deployment(),
+                                            wanted,
+                                            update.desiredCount(),
+                                            edit.nowMillis)),
+                            known));
         }
         return update.desiredCount() == known.desiredCount() ? changed : scaled(changed);
+    }
+
+    /**
+     * The deployment that is superseded keeps the desired count that it had before the update if it
+     * has worked, so that its tasks are replaced from it; otherwise it wants none.
+     */
+    private Service superseded(Service service, Service known) {
+        if (edit.before.level() < 2 || service.deployments().size() < 2 || known.external()) {
+            return service;
+        }
+        Deployment last = known.primary();
+        return SourceRevision.hasWorked(census(service), last)
+                ? service
+                : service.changing(last.number(), each -> each.desiring(0, edit.nowMillis));
     }
 
     /** Side by side, all revisions that have tasks get as many as the service. */
@@ -273,6 +290,15 @@ final class ServiceEdits {
         }
     }
 
+    /** An essential container of a task that should run has exited. */
+    void taskExited(Task before, Task after) {
+        ServiceKey key = after.service();
+        Service service = key == null ? null : edit.serviceRows().get(key);
+        if (service != null && service.active()) {
+            failures.exited(service, before, after);
+        }
+    }
+
     /** A task of a service has passed its health checks. */
     void taskProved(Task task) {
         ServiceKey key = task.service();
@@ -283,13 +309,17 @@ final class ServiceEdits {
     }
 
     /** Rounded up to whole seconds, so that tasks that start together cause one look. */
-    private void lookAgain(ServiceKey key, long inMillis) {
+    void lookAgain(ServiceKey key, long inMillis) {
         long at = (edit.nowMillis + inMillis + 999) / 1000 * 1000;
         edit.due(at - edit.nowMillis, EcsDeadline.LOOK_AT_SERVICE, key);
     }
 
     void look(ServiceKey key) {
-        if (key.isDaemon() || edit.serviceRows().get(key) != null) {
+        Service service = edit.serviceRows().get(key);
+        if (service != null && service.active()) {
+            failures.resetByAge(service, () -> tasks(service));
+        }
+        if (key.isDaemon() || service != null) {
             edit.touch(key);
         }
     }
@@ -317,13 +347,28 @@ final class ServiceEdits {
         return service.deployments().stream().allMatch(each -> each.tasks().alive() == 0);
     }
 
+    /**
+     * The earlier deployment that lacks tasks, which stays although it may have none; 0 for none.
+     */
+    private long awaitingReplacements(Service service) {
+        boolean anyEmpty =
+                service.deployments().stream().skip(1).anyMatch(each -> each.tasks().alive() == 0);
+        SourceRevision source =
+                anyEmpty && service.active() && !service.byLanes()
+                        ? SourceRevision.of(census(service))
+                        : null;
+        return source == null || source.missing() == 0 ? 0 : source.deployment().number();
+    }
+
     /** Earlier deployments go once their last task has stopped. */
-    private static Service withoutFinished(Service service) {
+    private Service withoutFinished(Service service) {
+        long awaiting = awaitingReplacements(service);
         List<Deployment> left =
                 service.deployments().stream()
                         .filter(
                                 each ->
                                         each.number() == service.primary().number()
+                                                || each.number() == awaiting
                                                 || each.tasks().alive() > 0
                                                 || (service.course().staged()
                                                         && each.desired() > 0))
@@ -337,9 +382,7 @@ final class ServiceEdits {
         if (asked.primary().stalled() || asked.course().staged()) {
             return asked.steady(false);
         }
-        boolean early =
-                new EarlyEdits(releases)
-                        .hasSucceeded(asked, () -> plans.census(asked, tasks(asked)));
+        boolean early = new EarlyEdits(releases).hasSucceeded(asked, () -> census(asked));
         Service service = early ? completed(asked) : asked;
         Deployment primary = service.primary();
         boolean complete =
@@ -373,7 +416,11 @@ final class ServiceEdits {
 
     /** Whether it has as many healthy tasks as it should have. */
     boolean allHealthy(Service service) {
-        return plans.census(service, tasks(service)).healthy() == service.desiredCount();
+        return census(service).healthy() == service.desiredCount();
+    }
+
+    ServiceTasks census(Service service) {
+        return plans.census(service, tasks(service));
     }
 
     private Stream<Task> tasks(Service service) {

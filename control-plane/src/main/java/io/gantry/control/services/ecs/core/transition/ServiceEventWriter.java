@@ -6,6 +6,7 @@ import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
+import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Service.Event;
@@ -84,6 +85,13 @@ final class ServiceEventWriter {
         complain(key, "is unable to consistently start tasks successfully.");
     }
 
+    void crashed(ServiceKey key, Task task) {
+        complain(
+                key,
+                "(deployment ecs-svc/%d) has tasks that stop before they are healthy: %s."
+                        .formatted(task.deployment(), TaskHealth.describeExit(task)));
+    }
+
     Service completed(Service service) {
         return with(service, "(deployment " + service.primary().id() + ") deployment completed.");
     }
@@ -128,7 +136,7 @@ final class ServiceEventWriter {
         edit.serviceRows().put(key, with(edit.service(key), sentence));
     }
 
-    private Service with(Service service, String sentence) {
+    Service with(Service service, String sentence) {
         // The command's number and a count within it make the id unique without any chance.
         var id = new UUID(edit.sequence << 16 | 0x4000, Long.MIN_VALUE | written++);
         return service.saying(new Event(id, edit.nowMillis, service.message(sentence)));

@@ -1,5 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
+import io.gantry.control.services.ecs.core.rollout.Breaker;
 import io.gantry.control.services.ecs.core.rollout.Fleet;
 import io.gantry.control.services.ecs.core.rollout.Stages;
 import io.gantry.control.services.ecs.core.rollout.Step;
@@ -43,14 +45,23 @@ final class StageEdits {
         }
         List<Deployment> others = service.deployments().stream().skip(1).toList();
         long blue =
-                others.stream()
-                        .map(Deployment::number)
-                        .filter(number -> number == service.course().completed())
-                        .findFirst()
-                        .orElseGet(() -> others.isEmpty() ? 0 : others.getFirst().number());
+                edit.before.level() >= 2
+                        ? healthiest(service, others)
+                        : others.stream()
+                                .map(Deployment::number)
+                                .filter(number -> number == service.course().completed())
+                                .findFirst()
+                                .orElseGet(() -> others.isEmpty() ? 0 : others.getFirst().number());
         edit.due(Stages.LONGEST_MILLIS, EcsDeadline.LOOK_AT_SERVICE, service.key());
         edit.due(Stages.LONGEST_STAGE_MILLIS, EcsDeadline.LOOK_AT_SERVICE, service.key());
         return Stages.begin(blue, others.size() > 1, edit.nowMillis);
+    }
+
+    private long healthiest(Service service, List<Deployment> others) {
+        return others.stream()
+                .max(edit.services().census(service).byHealthyTasks())
+                .map(Deployment::number)
+                .orElse(0L);
     }
 
     Service settle(Service service, ServiceDeployment asked) {
@@ -79,6 +90,9 @@ final class StageEdits {
         if (staging == null) {
             return service;
         }
+        if (!staging.back() && RollbackEdits.isTripped(service)) {
+            return tripped(service, row, staging);
+        }
         long now = edit.nowMillis;
         Step step = Stages.next(row, staging, fleet(service, row), Traffic.HEADLESS, now);
         return switch (step) {
@@ -86,11 +100,52 @@ final class StageEdits {
             case Step.Go(var next) -> {
                 releases.put(row.staged(next, now));
                 wake(service, row, next);
-                yield service;
+                yield staging.phase() == Staging.Phase.WORK
+                        ? announceHooks(service, next)
+                        : service;
             }
             case Step.Fail(var reason) -> failed(service, row, reason);
             case Step.Finish() -> finished(service);
         };
+    }
+
+    private Service announceHooks(Service service, Staging staging) {
+        Service announced = service;
+        if (edit.before.level() >= 2) {
+            for (String sentence : Stages.awaitedHooks(staging)) {
+                announced = diary.with(announced, sentence);
+            }
+        }
+        return announced;
+    }
+
+    /**
+     * Without a rollback, the revisions stay side by side, so that the earlier one is maintained.
+     */
+    private Service tripped(Service service, ServiceDeployment row, Staging staging) {
+        Breaker breaker = RollbackEdits.breaker(service);
+        releases.put(
+                row.tried(
+                        new ServiceDeployment.Trial(
+                                service.primary().failed(), breaker.threshold(), true)));
+        Service failed =
+                diary.failed(
+                        rollbacks.failed(service, RollbackEdits.BREAKER + "tasks failed to start."),
+                        target(row),
+                        "tasks failed to start");
+        if (breaker.rollsBack() && staging.blue() != 0) {
+            return back(
+                    failed,
+                    staging,
+                    "Service deployment rolled back" + RollbackEdits.EXCEEDED,
+                    RollbackEdits.BREAKER);
+        }
+        Service ended =
+                releases.end(
+                        failed,
+                        Status.STOPPED,
+                        "Service deployment stopped" + RollbackEdits.EXCEEDED);
+        return ended.with(ended.course().sideBySide());
     }
 
     private void wake(Service service, ServiceDeployment row, Staging staging) {
@@ -130,6 +185,7 @@ final class StageEdits {
         long blue = staging == null ? 0 : staging.blue();
         // Counting the healthy takes long; nobody asks for it at any other time.
         boolean scales = staging != null && staging.stage() == Staging.Stage.SCALE_UP;
+        boolean reconciles = staging != null && staging.stage() == Staging.Stage.RECONCILE_SERVICE;
         return new Fleet(
                 scales && isReady(service, row.target()),
                 scales && isReady(service, blue),
@@ -138,7 +194,22 @@ final class StageEdits {
                 service.deployments().stream()
                         .map(Deployment::number)
                         .filter(number -> number != row.target() && number != blue)
-                        .allMatch(number -> isGone(service, number)));
+                        .allMatch(
+                                number ->
+                                        isGone(service, number)
+                                                || (reconciles && isNeeded(service, number))));
+    }
+
+    /**
+     * Whether a revision has only tasks left that the minimum keeps until the new ones are healthy.
+     */
+    private boolean isNeeded(Service service, long number) {
+        Deployment deployment = service.deployment(number);
+        ServiceTasks tasks = edit.services().census(service);
+        return tasks.level() >= 2
+                && deployment != null
+                && tasks.healthyOf(deployment) == deployment.tasks().alive()
+                && tasks.healthy() <= tasks.minimumHealthy();
     }
 
     private boolean isReady(Service service, long number) {
@@ -164,7 +235,11 @@ final class StageEdits {
         if (staging.blue() == 0) {
             return releases.end(failed, Status.STOPPED, reason);
         }
-        Service back = rollbacks.back(failed, reason, WHO, staging.blue());
+        return back(failed, staging, reason, WHO);
+    }
+
+    private Service back(Service failed, Staging staging, String reason, String who) {
+        Service back = rollbacks.back(failed, reason, who, staging.blue());
         ServiceDeployment turned = releases.ongoing(back);
         if (turned != null) {
             Staging next = Stages.back(staging, edit.nowMillis);

@@ -1,11 +1,13 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
 import io.gantry.control.services.ecs.core.rollout.Breaker;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
-import io.gantry.control.services.ecs.core.state.Task.Status;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** What deployments hold against themselves when their tasks fail, and forget when they do not. */
 final class TaskFailures {
@@ -23,9 +25,53 @@ final class TaskFailures {
 
     /** A task has reached RUNNING. */
     void running(Service service, Task task) {
+        if (countsCrashes()) {
+            // Reaching RUNNING cancels failures to start, but not crashes: the task may be the
+            // next.
+            boolean resets = !task.checked() && breaker(service).resets();
+            change(
+                    service,
+                    task,
+                    each -> (resets ? each.withoutStartFailures() : each).succeeding());
+            return;
+        }
         change(service, task, Deployment::succeeding);
         if (!task.checked()) {
             proved(edit.service(service.key()), task);
+        }
+    }
+
+    private boolean countsCrashes() {
+        return edit.before.level() >= 2;
+    }
+
+    /** A task that exits before it is healthy counts as failed. */
+    void exited(Service service, Task before, Task after) {
+        if (countsCrashes() && !TaskHealth.isHealthy(before, edit.nowMillis)) {
+            unhealthy(service, after);
+            diary.crashed(service.key(), after);
+        }
+    }
+
+    /**
+     * Resets the count if a task without health checks has become healthy since the last failure.
+     */
+    void resetByAge(Service service, Supplier<Stream<Task>> tasks) {
+        if (!countsCrashes()) {
+            return;
+        }
+        for (Deployment each : service.deployments()) {
+            if (each.failed() > 0 && !each.stalled()) {
+                tasks.get()
+                        .filter(task -> task.deployment() == each.number() && task.wanted())
+                        .filter(
+                                task ->
+                                        TaskHealth.isHealthy(task, edit.nowMillis)
+                                                && !TaskHealth.isHealthy(
+                                                        task, each.updatedAtMillis()))
+                        .findFirst()
+                        .ifPresent(task -> proved(edit.service(service.key()), task));
+            }
         }
     }
 
@@ -44,7 +90,8 @@ final class TaskFailures {
     long notStarted(Service service, Deployment deployment, Task task) {
         int failures = deployment.failedToStart() + 1;
         long delay = StartThrottle.delayMillis(failures);
-        boolean counts = deployment.running() == 0 || !breaker(service).resets();
+        boolean counted = countsCrashes() && StopCause.EXITED.equals(task.stopCode());
+        boolean counts = !counted && (deployment.running() == 0 || !breaker(service).resets());
         long now = edit.nowMillis;
         change(service, task, each -> each.failing(now + delay, counts, now));
         if (StartThrottle.isImpaired(failures)) {
@@ -53,7 +100,7 @@ final class TaskFailures {
         return delay;
     }
 
-    /** A task is replaced because of its health checks. */
+    /** A task is replaced because of its health checks, or has crashed. */
     void unhealthy(Service service, Task task) {
         change(service, task, each -> each.unhealthy(edit.nowMillis));
     }
@@ -64,9 +111,6 @@ final class TaskFailures {
 
     /** Whether a report has made a task pass its health checks. */
     static boolean provesHealthy(Task before, Task after) {
-        return after.last() == Status.RUNNING
-                && after.checked()
-                && after.passing()
-                && !(before.last() == Status.RUNNING && before.passing());
+        return after.checked() && TaskHealth.isPassing(after) && !TaskHealth.isPassing(before);
     }
 }

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -99,7 +100,7 @@ final class TaskSetStability {
     private boolean isWell(Task task) {
         return task.wanted()
                 && !task.lost()
-                && (!task.checked() || task.passing())
+                && TaskHealth.isPassing(task)
                 && edit.worker(task.worker()).status() != Worker.Status.DRAINING;
     }
 }

@@ -296,7 +296,8 @@ class CircuitBreakerTest {
         crew.obey();
         feels(Health.UNHEALTHY);
         lab.pass(Duration.ofSeconds(100));
-        assertThat(crew.reconcile()).isFalse();
+        crew.reconcile();
+        assertThat(lab.state().tasksOf(Lab.WEB)).singleElement().matches(Task::wanted);
         lab.pass(Duration.ofSeconds(21));
         assertThat(crew.reconcile()).isTrue();
         crew.obey();

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.Audit;
 import io.gantry.control.services.ecs.core.Lab;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -21,6 +22,7 @@ final class Crew {
 
     Crew(Lab lab) {
         this.lab = lab;
+        lab.apply(new Command.RaiseLevel(2));
     }
 
     /** Tasks of a definition never reach RUNNING from now on. */

@@ -42,12 +42,12 @@ class BreakerTest {
     }
 
     @Test
-    void onlyRollingDeploymentsHaveOne() {
+    void deploymentsByStagesHaveOneToo() {
         var configuration =
                 DeploymentConfiguration.builder()
                         .strategy("BLUE_GREEN")
                         .deploymentCircuitBreaker(b -> b.enable(true))
                         .build();
-        assertThat(Breaker.of(configuration, 5).on()).isFalse();
+        assertThat(Breaker.of(configuration, 5).on()).isTrue();
     }
 }
