@@ -39,6 +39,7 @@ import io.gantry.control.kernel.raft.Release;
 import io.gantry.control.kernel.state.Changes;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.metrics.Metrics;
 import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.operator.OperatorCall;
@@ -122,7 +123,9 @@ public final class ControlPlane implements AutoCloseable {
         UUID joins = new Joining(config).group();
         // Closed after the log, so that it has seen all that was applied.
         var events = closing.on(new EventLog(clock));
-        RaftNode raft = closing.on(RaftNode.start(raftConfig(config, joins), events.witness()));
+        NodeTls tls = NodeTlsLoader.load(config, clock);
+        RaftNode raft =
+                closing.on(RaftNode.start(raftConfig(config, joins), events.witness(), tls));
         HazelcastLiveStore live =
                 closing.on(
                         HazelcastLiveStore.of(

@@ -7,6 +7,7 @@ import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,11 +134,12 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
      *     taken
      */
     public static RaftNode start(RaftConfig config) throws IOException {
-        return start(config, ApplyListener.NOBODY);
+        return start(config, ApplyListener.NOBODY, NodeTls.off());
     }
 
     /** The same with somebody who sees all that this node applies, also what it applies again. */
-    public static RaftNode start(RaftConfig config, ApplyListener witness) throws IOException {
+    public static RaftNode start(RaftConfig config, ApplyListener witness, NodeTls tls)
+            throws IOException {
         DataDirectory directory =
                 DataDirectory.open(config.dataDirectory(), config.limits().freeBytes());
         NodeParts parts = null;
