@@ -2,14 +2,15 @@ package io.gantry.control.kernel.live;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.MapConfig;
-import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.instance.impl.HazelcastInstanceFactory;
 import com.hazelcast.map.IMap;
 import com.hazelcast.topic.ITopic;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.tls.NodeTls;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -41,6 +42,7 @@ public final class HazelcastLiveStore implements LiveStore {
 
     private final Config config;
     private final String host;
+    private final MemberTransport transport;
     private final List<Consumer<Notice>> subscribers = new CopyOnWriteArrayList<>();
     private final List<Consumer<Taken>> takers = new CopyOnWriteArrayList<>();
     private volatile @Nullable Joined joined;
@@ -54,9 +56,16 @@ public final class HazelcastLiveStore implements LiveStore {
             ITopic<Notice> notices,
             ITopic<Taken> taken) {}
 
-    private HazelcastLiveStore(Config config, String host) {
+    private HazelcastLiveStore(Config config, String host, NodeTls tls) {
+        this.transport = new MemberTransport(tls);
         this.config = config;
         this.host = host;
+    }
+
+    /** A store that never uses TLS, for tools. */
+    public static HazelcastLiveStore of(
+            String cluster, String host, int port, List<String> members) {
+        return of(cluster, host, port, members, NodeTls.off());
     }
 
     /**
@@ -66,9 +75,10 @@ public final class HazelcastLiveStore implements LiveStore {
      * @param host name or address to listen on
      * @param port listened on, exactly
      * @param members {@code host:port} of all nodes
+     * @param tls decides which connections are encrypted and which are accepted
      */
     public static HazelcastLiveStore of(
-            String cluster, String host, int port, List<String> members) {
+            String cluster, String host, int port, List<String> members, NodeTls tls) {
         var config = new Config();
         config.setClusterName(cluster);
         config.setProperty("hazelcast.logging.type", "slf4j");
@@ -88,6 +98,7 @@ public final class HazelcastLiveStore implements LiveStore {
         config.setProperty("hazelcast.health.monitoring.level", "OFF");
         config.getMetricsConfig().setEnabled(false);
         config.getJetConfig().setEnabled(false);
+        SerializationFilters.configure(config.getSerializationConfig());
         var network = config.getNetworkConfig();
         network.setPort(port).setPortAutoIncrement(false);
         network.getJoin().getAutoDetectionConfig().setEnabled(false);
@@ -96,7 +107,7 @@ public final class HazelcastLiveStore implements LiveStore {
         config.addMapConfig(volatileMap("heartbeat"));
         config.addMapConfig(volatileMap("utilisation"));
         config.addMapConfig(volatileMap("health").setTimeToLiveSeconds(HEALTH_KEPT_SECONDS));
-        return new HazelcastLiveStore(config, host);
+        return new HazelcastLiveStore(config, host, tls);
     }
 
     /** Begins to join the other nodes, which keeps a processor busy for a while. Call it once. */
@@ -118,7 +129,8 @@ public final class HazelcastLiveStore implements LiveStore {
         while (!closed) {
             try {
                 listenOn(InetAddress.getByName(host).getHostAddress());
-                HazelcastInstance hazelcast = Hazelcast.newHazelcastInstance(config);
+                HazelcastInstance hazelcast =
+                        HazelcastInstanceFactory.newHazelcastInstance(config, null, transport);
                 joined =
                         new Joined(
                                 hazelcast,
