@@ -57,7 +57,7 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
                                         "account",
                                         "cluster",
                                         "instance",
-                                        "fargatePool")),
+                                        "otherAccounts")),
                 "list-worker-keys", this::list,
                 "revoke-worker-key", this::revoke);
     }
@@ -75,7 +75,7 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
             AccountRegion region,
             String cluster,
             String name,
-            boolean fargatePool,
+            boolean otherAccounts,
             @Nullable WorkerId instance) {
         if (!NAME.matcher(name).matches()) {
             throw OperatorRefused.invalid(
@@ -94,7 +94,7 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
         submit(
                 state,
                 region,
-                new WorkerKeyCommand.Create(key, name, cluster, fargatePool, instance));
+                new WorkerKeyCommand.Create(key, name, cluster, otherAccounts, instance));
         return key;
     }
 
@@ -118,7 +118,7 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
                         account.isEmpty() ? own : new AccountRegion(own.region(), account),
                         request.path("cluster").asString("default"),
                         request.path("name").asString(""),
-                        request.path("fargatePool").asBoolean(false),
+                        request.path("otherAccounts").asBoolean(false),
                         instance);
         return JsonNodeFactory.instance
                 .objectNode()
@@ -140,7 +140,7 @@ public record WorkerKeyCalls(Replica replica, CommandLog commands, RandomGenerat
                                         .put("account", key.region().account())
                                         .put("region", key.region().region())
                                         .put("cluster", key.cluster())
-                                        .put("fargatePool", key.fargatePool())
+                                        .put("otherAccounts", key.otherAccounts())
                                         .put("instance", Objects.toString(key.instance(), ""))
                                         .put("createdAtMillis", key.createdAtMillis())
                                         .put("revokedAtMillis", key.revokedAtMillis()));

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name what operators call the worker
  * @param cluster the only cluster in which it may register
- * @param fargatePool whether it may join the Fargate pool, and so get tasks of other clusters
+ * @param otherAccounts whether it may offer to run the Fargate tasks of other accounts
  * @param instance null until it has registered
  * @param revokedAtMillis 0 while the key is valid
  */
@@ -20,7 +20,7 @@ public record WorkerKey(
         String name,
         AccountRegion region,
         String cluster,
-        boolean fargatePool,
+        boolean otherAccounts,
         @Nullable WorkerId instance,
         long createdAtMillis,
         long revokedAtMillis) {
@@ -42,7 +42,7 @@ public record WorkerKey(
                 name,
                 region,
                 cluster,
-                fargatePool,
+                otherAccounts,
                 registered,
                 createdAtMillis,
                 revokedAtMillis);
@@ -50,6 +50,6 @@ public record WorkerKey(
 
     public WorkerKey revokedAt(long nowMillis) {
         return new WorkerKey(
-                key, name, region, cluster, fargatePool, instance, createdAtMillis, nowMillis);
+                key, name, region, cluster, otherAccounts, instance, createdAtMillis, nowMillis);
     }
 }

@@ -19,7 +19,7 @@ public sealed interface WorkerKeyCommand extends Command {
             AccessKey key,
             String name,
             String cluster,
-            boolean fargatePool,
+            boolean otherAccounts,
             @Nullable WorkerId instance)
             implements WorkerKeyCommand {}
 

@@ -58,7 +58,7 @@ final class WorkerKeyEdits {
                         create.name(),
                         Check.present(tx.realm(), "realm").home(),
                         create.cluster(),
-                        create.fargatePool(),
+                        create.otherAccounts(),
                         instance,
                         tx.nowMillis(),
                         0));
@@ -75,11 +75,11 @@ final class WorkerKeyEdits {
                 || (asked.again() && !asked.worker().equals(key.instance()))) {
             return invalid("The worker's key is for another cluster or container instance.");
         }
-        if (!key.fargatePool()
+        if (!key.otherAccounts()
                 && asked.attributes().keySet().stream()
-                        .anyMatch(name -> name.startsWith(FargatePool.ATTRIBUTE))) {
+                        .anyMatch(name -> name.startsWith(FargatePool.ACCOUNT_ATTRIBUTE))) {
             return invalid(
-                    "The worker's key may not join the Fargate pool. Create one with \"gantry workers create-key --fargate-pool\".");
+                    "The worker's key may not run the tasks of other accounts. Create one with \"gantry workers create-key --other-accounts\".");
         }
         // A worker that has lost its data directory, or the first reply, gets its instance back.
         // The client token is dropped, because it could select the instance of another worker.
