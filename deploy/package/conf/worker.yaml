@@ -115,3 +115,9 @@ credentials-file: /etc/gantry/credentials
 
 # trace, debug, info, warn or error
 #log-level: info
+
+# What tasks may have of this machine. A worker that forbids any of these needs Docker or Podman.
+#allow-privileged: true
+#allow-host-mounts: true
+#allow-host-network: true
+#allow-host-processes: true

@@ -46,6 +46,7 @@ import io.vertx.core.VertxOptions;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -189,7 +190,9 @@ public final class WorkerAgent implements AutoCloseable {
                                 new SecureRandom(),
                                 Thread::startVirtualThread,
                                 fence),
-                        AgentSettings.usual().with(config.stopTimeout(), config.cleanupWait()),
+                        AgentSettings.usual()
+                                .with(config.stopTimeout(), config.cleanupWait())
+                                .forbidding(config.forbidden()),
                         sessionSettings(containers, fence != null),
                         credentials);
         StreamService carrier =
@@ -251,6 +254,11 @@ public final class WorkerAgent implements AutoCloseable {
                     case PROCESS -> false;
                     case AUTO -> UsualEngine.isLikely() && DockerRuntime.available();
                 };
+        if (!engine && !config.forbidden().isEmpty()) {
+            throw new IllegalStateException(
+                    "this worker %s, which needs Docker or Podman: the process engine does not isolate tasks"
+                            .formatted(Collections.min(config.forbidden()).prohibition()));
+        }
         usesEngine = engine;
         return engine
                 ? DockerRuntime.connect(
@@ -277,6 +285,7 @@ public final class WorkerAgent implements AutoCloseable {
         Map<String, String> attributes = new TreeMap<>(Machine.attributes());
         attributes.put(FARGATE_POOL, usesEngine ? "containers" : "processes");
         attributes.putAll(config.attributes());
+        config.forbidden().forEach(access -> attributes.put(access.attribute(), "false"));
         List<String> capabilities = new ArrayList<>(Machine.capabilities());
         capabilities.addAll(containers.capabilities());
         capabilities.addAll(Lookups.capabilities());

@@ -1,6 +1,7 @@
 package io.gantry.worker;
 
 import io.gantry.common.config.Settings;
+import io.gantry.common.model.HostAccess;
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
 import io.gantry.worker.docker.EngineAuth;
@@ -14,6 +15,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param lookups where files of variables and passwords of registries are
  * @param gpus ids of the graphics processors that the machine offers to tasks
  * @param network for tasks in network mode awsvpc
+ * @param forbidden what tasks may not have of this machine
  */
 public record WorkerConfig(
         List<URI> endpoints,
@@ -58,7 +62,8 @@ public record WorkerConfig(
         ImageSettings images,
         LookupSettings lookups,
         List<String> gpus,
-        NetworkSettings network) {
+        NetworkSettings network,
+        Set<HostAccess> forbidden) {
     private static final int LARGEST_PORT = 65_535;
     private static final int MOST_PULLS = 100;
     private static final int MOST_ATTEMPTS = 100;
@@ -90,6 +95,10 @@ public record WorkerConfig(
                     "LINK_LOCAL_ENDPOINT",
                     "ENDPOINT_DIR",
                     "GPUS",
+                    "ALLOW_PRIVILEGED",
+                    "ALLOW_HOST_MOUNTS",
+                    "ALLOW_HOST_NETWORK",
+                    "ALLOW_HOST_PROCESSES",
                     "AWSVPC",
                     "TUNNEL_ADDRESS",
                     "TUNNEL_PORT",
@@ -114,6 +123,7 @@ public record WorkerConfig(
         attributes = Map.copyOf(attributes);
         reservedPorts = Set.copyOf(reservedPorts);
         gpus = List.copyOf(gpus);
+        forbidden = Set.copyOf(forbidden);
     }
 
     /** What runs the containers. */
@@ -182,7 +192,14 @@ public record WorkerConfig(
                         settings.list(
                                 "ENVIRONMENT_FILES_DIR", text -> directory(settings.expand(text)))),
                 !settings.isSet("GPUS") ? Machine.gpus() : settings.list("GPUS", WorkerConfig::gpu),
-                NetworkSettings.from(settings));
+                NetworkSettings.from(settings),
+                forbidden(settings));
+    }
+
+    private static Set<HostAccess> forbidden(Settings settings) {
+        return Arrays.stream(HostAccess.values())
+                .filter(access -> !settings.flag("ALLOW_" + access.name(), true))
+                .collect(Collectors.toSet());
     }
 
     private static ImageSettings images(Settings settings, Path data) {

@@ -111,6 +111,9 @@ public final class Agent {
                             ? Admission.refusal(wanted)
                             : "desired status " + wanted.desiredStatus() + " is not supported";
             if (refusal == null) {
+                refusal = Restrictions.refusal(wanted, settings.forbidden());
+            }
+            if (refusal == null) {
                 return LocalTask.of(wanted);
             }
             // Spelt as Amazon's agent spells it.

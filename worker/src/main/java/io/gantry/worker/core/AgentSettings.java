@@ -1,6 +1,8 @@
 package io.gantry.worker.core;
 
+import io.gantry.common.model.HostAccess;
 import java.time.Duration;
+import java.util.Set;
 
 /**
  * The worker's own waiting times and limits.
@@ -10,13 +12,15 @@ import java.time.Duration;
  * @param keptStoppedTasks the oldest beyond these are removed earlier
  * @param memoryWait how long a removed task is still known, so that it does not run again
  * @param reportBatch how long a change of a single container may wait for company
+ * @param forbidden what tasks may not have of the machine
  */
 public record AgentSettings(
         Duration stopTimeout,
         Duration cleanupWait,
         int keptStoppedTasks,
         Duration memoryWait,
-        Duration reportBatch) {
+        Duration reportBatch,
+        Set<HostAccess> forbidden) {
 
     public static AgentSettings usual() {
         return new AgentSettings(
@@ -24,12 +28,24 @@ public record AgentSettings(
                 Duration.ofHours(3),
                 100,
                 Duration.ofHours(24),
-                Duration.ofMillis(250));
+                Duration.ofMillis(250),
+                Set.of());
     }
 
     /** The same with other times for stopping and for cleaning up. */
     public AgentSettings with(Duration newStopTimeout, Duration newCleanupWait) {
         return new AgentSettings(
-                newStopTimeout, newCleanupWait, keptStoppedTasks, memoryWait, reportBatch);
+                newStopTimeout,
+                newCleanupWait,
+                keptStoppedTasks,
+                memoryWait,
+                reportBatch,
+                forbidden);
+    }
+
+    /** The same for a worker that forbids these kinds of access. */
+    public AgentSettings forbidding(Set<HostAccess> access) {
+        return new AgentSettings(
+                stopTimeout, cleanupWait, keptStoppedTasks, memoryWait, reportBatch, access);
     }
 }

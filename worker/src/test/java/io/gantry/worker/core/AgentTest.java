@@ -11,6 +11,7 @@ import io.gantry.worker.core.AgentEvent.Health;
 import io.gantry.worker.core.AgentEvent.Stage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class AgentTest {
@@ -379,7 +380,8 @@ final class AgentTest {
                                 Duration.ofHours(3),
                                 2,
                                 Duration.ofHours(24),
-                                Duration.ofSeconds(5)));
+                                Duration.ofSeconds(5),
+                                Set.of()));
         for (int i = 0; i < 4; i++) {
             small.running(task("t" + i, container("web").build())).acknowledge("t" + i);
             small.exited("t" + i, "web", 0).acknowledge("t" + i).advance(Duration.ofSeconds(1));

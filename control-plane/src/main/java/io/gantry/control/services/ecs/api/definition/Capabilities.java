@@ -5,6 +5,7 @@ import io.gantry.common.model.EcrImage;
 import io.gantry.common.model.ImageReference;
 import io.gantry.common.model.SecretReference;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.control.services.ecs.core.schedule.HostAccessNeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -98,6 +99,7 @@ public final class Capabilities {
         if (names.contains(AMAZON + "logging-driver." + AwsLogsOptions.DRIVER)) {
             names.add(AwsLogsOptions.CAPABILITY);
         }
+        names.addAll(HostAccessNeeds.of(definition));
         RuntimePlatform platform = definition.runtimePlatform();
         if (platform != null && platform.cpuArchitecture() != null) {
             String architecture = platform.cpuArchitectureAsString().toLowerCase(Locale.ROOT);

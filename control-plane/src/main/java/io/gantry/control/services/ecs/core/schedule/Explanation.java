@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.schedule;
 
+import io.gantry.common.model.HostAccess;
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.services.ecs.core.schedule.Criterion.Avoid;
@@ -151,16 +152,7 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
         return switch (reason) {
             case INACTIVE -> "is " + worker.status();
             case AGENT -> "its agent is not connected";
-            case ATTRIBUTE ->
-                    "lacks the attributes "
-                            + needed.attributes().stream()
-                                    .filter(each -> !Fit.meets(worker, each))
-                                    .map(
-                                            each ->
-                                                    each.equals(VpcNetwork.MODE_ATTRIBUTE)
-                                                            ? each + " (it does not support awsvpc)"
-                                                            : each)
-                                    .collect(Collectors.joining(", "));
+            case ATTRIBUTE -> unmetAttributes(worker, needed);
             case DAEMON -> "does not run all of its managed daemons yet";
             case CONSTRAINT ->
                     "is not a member of "
@@ -189,5 +181,25 @@ public record Explanation(List<String> criteria, List<Verdict> verdicts) {
                             .formatted(worker.freeGpus().size(), needed.gpus());
             default -> reason.sentence();
         };
+    }
+
+    private static String unmetAttributes(Worker worker, Footprint needed) {
+        var missing = new ArrayList<>(needed.attributes());
+        missing.removeIf(each -> Fit.meets(worker, each));
+        var sentences = new ArrayList<String>();
+        for (HostAccess access : HostAccess.values()) {
+            if (missing.remove(access.requirement())) {
+                sentences.add(access.prohibition());
+            }
+        }
+        if (!missing.isEmpty()) {
+            missing.replaceAll(
+                    each ->
+                            each.equals(VpcNetwork.MODE_ATTRIBUTE)
+                                    ? each + " (it does not support awsvpc)"
+                                    : each);
+            sentences.add("lacks the attributes " + String.join(", ", missing));
+        }
+        return String.join("; ", sentences);
     }
 }

@@ -35,6 +35,7 @@ final class WorkerEdits {
         if (edit.activeCluster(register.cluster()) == null) {
             return Transaction.noCluster();
         }
+        HostAccessMigration.run(edit.tx, register.attributes());
         return register.again() ? registerAgain(register) : registerNew(register);
     }
 
