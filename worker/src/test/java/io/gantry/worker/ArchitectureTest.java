@@ -30,6 +30,7 @@ final class ArchitectureTest {
                         "java.time..",
                         "io.gantry.common.acs..",
                         "io.gantry.common.table..",
+                        "io.gantry.common.model..",
                         "io.gantry.worker.core..",
                         "org.jspecify..")
                 .check(CLASSES);

@@ -1,6 +1,7 @@
 package io.gantry.worker.core;
 
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.Restrictions;
 import io.gantry.worker.core.AgentEvent.Health;
 import io.gantry.worker.core.FoundContainer.Exit;
 import io.gantry.worker.core.LocalContainer.Phase;

@@ -146,6 +146,7 @@ class CapabilitiesTest {
                             t.taskRoleArn("x").executionRoleArn("y").networkMode("host");
                         });
         assertThat(Capabilities.forPlacement(definition))
-                .containsExactly("ecs.capability.container-ordering");
+                .containsExactly(
+                        "ecs.capability.container-ordering", "gantry.allow-host-network=true");
     }
 }

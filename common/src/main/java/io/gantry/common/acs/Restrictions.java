@@ -1,9 +1,5 @@
-package io.gantry.worker.core;
+package io.gantry.common.acs;
 
-import io.gantry.common.acs.AcsContainer;
-import io.gantry.common.acs.AcsJson;
-import io.gantry.common.acs.AcsTask;
-import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.model.HostAccess;
 import io.gantry.common.model.ImageReference;
 import java.util.EnumSet;
@@ -13,7 +9,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /** Rejects tasks that need access which the worker forbids, whatever the control plane decided. */
-final class Restrictions {
+public final class Restrictions {
     /** The members of Docker's HostConfig that leave a container confined. */
     private static final Set<String> CONFINED =
             Set.of(
@@ -38,7 +34,7 @@ final class Restrictions {
     private Restrictions() {}
 
     /** Why the task may not run here, or null. */
-    static @Nullable String refusal(AcsTask task, Set<HostAccess> forbidden) {
+    public static @Nullable String refusal(AcsTask task, Set<HostAccess> forbidden) {
         if (forbidden.isEmpty()) {
             return null;
         }
