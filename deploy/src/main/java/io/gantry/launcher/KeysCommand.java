@@ -16,13 +16,15 @@ import tools.jackson.databind.node.JsonNodeFactory;
 @Command(
         name = "keys",
         description = {
-            "Create, list or delete access keys of accounts.",
+            "Create, list or delete access keys of accounts, or rotate the installation's keys.",
             "Whoever signs with a key sees what its account has in the region that is signed for."
         },
         subcommands = {
             KeysCommand.Create.class,
             KeysCommand.ListKeys.class,
-            KeysCommand.Delete.class
+            KeysCommand.Delete.class,
+            RotateRootKeyCommand.class,
+            RotateSecretsKeyCommand.class
         })
 final class KeysCommand implements Runnable {
     @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
@@ -30,7 +32,8 @@ final class KeysCommand implements Runnable {
     @Override
     public void run() {
         throw new CommandLine.ParameterException(
-                spec.commandLine(), "Which one: create, list or delete?");
+                spec.commandLine(),
+                "Which one: create, list, delete, rotate-root or rotate-secrets?");
     }
 
     /** One more. */

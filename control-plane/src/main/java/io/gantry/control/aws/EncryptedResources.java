@@ -62,7 +62,9 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
             }
             var put = new ResourceCommands.PutResource(row);
             Reply reply = context.log().commit(Command.Atomic.of(List.of(values, put)));
-            if (!(reply instanceof Reply.Rejected) || !changedSince(row)) {
+            if (!(reply instanceof Reply.Rejected rejected)
+                    || !(rejected.code().equals(EncryptedValues.KEY_ROTATED)
+                            || changedSince(row))) {
                 return stored(reply);
             }
         }
@@ -124,7 +126,7 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
     }
 
     private String binding(String valueId) {
-        return context.region() + "/" + valueId;
+        return EncryptedValues.binding(context.region(), valueId);
     }
 
     private static RuntimeException error(String code, KeyUnavailableException cause) {

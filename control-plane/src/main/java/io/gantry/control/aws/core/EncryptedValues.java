@@ -1,11 +1,13 @@
 package io.gantry.control.aws.core;
 
+import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.kernel.state.View;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * not put all its versions into the log again.
  */
 public final class EncryptedValues {
+    /** The code of a rejection whose values must be encrypted again, with the active key. */
+    public static final String KEY_ROTATED = "KeyRotated";
+
     private static final long MAX_REGION_BYTES = 64L << 20;
 
     /** A model that owns values. */
@@ -37,6 +42,15 @@ public final class EncryptedValues {
     public record UpdateValues(String owner, List<Value> added, List<String> kept)
             implements Command {}
 
+    /** Makes a key the only one that new values may be encrypted with. */
+    public record ActivateKey(String fingerprint) implements Command {}
+
+    /** Replaces those of the values that still exist and have another key than the active one. */
+    public record Reencrypt(List<Value> values) implements Command {}
+
+    /** The key of the last rotation; at most one row. */
+    record ActiveKey(String fingerprint) {}
+
     /** The size of all ciphertexts of an account and region; at most one row. */
     record Usage(long bytes) {}
 
@@ -46,10 +60,15 @@ public final class EncryptedValues {
     private static final Table<String, Usage> USAGE =
             Table.of("encrypted.usage", Usage.class, _ -> "");
 
+    private static final Table<String, ActiveKey> ACTIVE_KEY =
+            Table.of("encrypted.activeKey", ActiveKey.class, _ -> "", Table.Scope.INSTALLATION);
+
     private EncryptedValues() {}
 
     public static void declare(Schema.Builder schema) {
-        schema.tables(TABLE, USAGE)
+        schema.tables(TABLE, USAGE, ACTIVE_KEY)
+                .command("encrypted.activateKey", 2, ActivateKey.class, EncryptedValues::activate)
+                .command("encrypted.reencrypt", 2, Reencrypt.class, EncryptedValues::reencrypt)
                 .command("encrypted.update", 2, UpdateValues.class, EncryptedValues::update);
     }
 
@@ -67,8 +86,23 @@ public final class EncryptedValues {
         return new UpdateValues(owner, List.of(), List.of());
     }
 
-    /** The key of some value in the installation; null if there is no value. */
+    /** The text that is authenticated with a value, so that it is valid in one place only. */
+    public static String binding(AccountRegion region, String valueId) {
+        return region + "/" + valueId;
+    }
+
+    /** The fingerprint of the last rotation's key; null if there was no rotation. */
+    public static @Nullable String activeKey(View state) {
+        ActiveKey active = state.get(ACTIVE_KEY, "");
+        return active == null ? null : active.fingerprint();
+    }
+
+    /** The active key, else that of some value in the installation, else null. */
     public static @Nullable String fingerprintInUse(State root) {
+        String active = activeKey(root);
+        if (active != null) {
+            return active;
+        }
         return root.everywhere()
                 .flatMap(region -> region.get(TABLE).streamFrom("").limit(1))
                 .map(entry -> entry.getValue().fingerprint())
@@ -76,7 +110,31 @@ public final class EncryptedValues {
                 .orElse(null);
     }
 
+    private static Reply activate(Tx tx, ActivateKey activate) {
+        tx.put(ACTIVE_KEY, new ActiveKey(activate.fingerprint()));
+        return Reply.DONE;
+    }
+
+    /** A value that was deleted and stored again has the active key, so it is not overwritten. */
+    private static Reply reencrypt(Tx tx, Reencrypt reencrypt) {
+        String active = activeKey(tx);
+        for (Value value : reencrypt.values()) {
+            Value stored = tx.get(TABLE, value.id());
+            if (stored != null
+                    && value.fingerprint().equals(active)
+                    && !stored.fingerprint().equals(active)) {
+                tx.put(TABLE, value);
+            }
+        }
+        return Reply.DONE;
+    }
+
     private static Reply update(Tx tx, UpdateValues update) {
+        String active = activeKey(tx);
+        if (active != null
+                && update.added().stream().anyMatch(value -> !value.fingerprint().equals(active))) {
+            return new Reply.Rejected(KEY_ROTATED, "The encryption key has been rotated.");
+        }
         String prefix = id(update.owner(), "");
         Set<String> kept =
                 update.kept().stream().map(version -> prefix + version).collect(Collectors.toSet());

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the encryption keys of a node. The first value that is stored generates a key, and a
- * majority of nodes has it before that value is proposed. There is one key, unless two nodes
- * generated theirs at the same time; every value names the fingerprint of its key.
+ * majority of nodes has it before that value is proposed. Each rotation adds a key; every value
+ * names the fingerprint of its key.
  */
 public final class Keyring {
     /** Keeps this node's keys durably. */
@@ -48,6 +48,9 @@ public final class Keyring {
         }
     }
 
+    /** As many as fit into a {@link KeyFile} with room to spare. */
+    private static final int MAX_KEYS = 1_000;
+
     private final Store store;
     private final Peers peers;
     private final ReentrantLock writing = new ReentrantLock();
@@ -82,6 +85,33 @@ public final class Keyring {
         }
         merge(exchange.keys());
         return key;
+    }
+
+    /** Generates a further key, and returns it once every node has stored it. */
+    public EncryptionKey generateOnAllNodes() {
+        // Asks first, so that a node that is down leaves no unused key behind.
+        List<EncryptionKey> known = merge(exchangeWithAll(List.of()).keys());
+        if (known.size() >= MAX_KEYS) {
+            throw new KeyUnavailableException(
+                    "The file secrets-key holds %d keys; remove old ones on all nodes."
+                            .formatted(known.size()),
+                    false);
+        }
+        EncryptionKey key = EncryptionKey.generate();
+        exchangeWithAll(merge(List.of(key)));
+        return key;
+    }
+
+    private Exchange exchangeWithAll(List<EncryptionKey> offered) {
+        Exchange exchange = peers.exchange(offered);
+        if (exchange.answered() < exchange.asked()) {
+            throw new KeyUnavailableException(
+                    ("Every node must store the new key, but %d of the other nodes did not answer."
+                                    + " Start or remove them, and try again.")
+                            .formatted(exchange.asked() - exchange.answered()),
+                    true);
+        }
+        return exchange;
     }
 
     private EncryptionKey firstOrGenerate() {

@@ -3,7 +3,7 @@ package io.gantry.control.kernel.state;
 import io.gantry.common.model.Arn;
 
 /**
- * What makes an installation itself, fixed when it is founded.
+ * What makes an installation itself. Only the root key changes after it is founded.
  *
  * @param region the region in all ARNs, for instance {@code us-east-1}
  * @param account the twelve digits of the account in all ARNs
@@ -19,6 +19,10 @@ public record InstallationIdentity(String region, String account, AccessKey root
     /** The same installation as another region or account sees it. */
     public InstallationIdentity in(AccountRegion namespace) {
         return new InstallationIdentity(namespace.region(), namespace.account(), rootKey);
+    }
+
+    public InstallationIdentity withRootKey(AccessKey key) {
+        return new InstallationIdentity(region, account, key);
     }
 
     /** The full name of the root user, who owns everything as long as there are no others. */

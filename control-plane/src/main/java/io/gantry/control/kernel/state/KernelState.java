@@ -24,6 +24,7 @@ final class KernelState {
                 .command("atomic", 2, Command.Atomic.class, KernelState::atomic);
         CallResults.declare(schema);
         AccountKeys.declare(schema);
+        RootKeys.declare(schema);
     }
 
     private static Reply found(Tx tx, Command.FoundRealm found) {

@@ -204,6 +204,10 @@ public final class Tx implements View {
         realm = realm == null ? proposed : realm;
     }
 
+    void setIdentity(InstallationIdentity changed) {
+        realm = changed;
+    }
+
     void raiseLevel(int proposed) {
         level = Math.max(level, proposed);
     }

@@ -1,0 +1,103 @@
+package io.gantry.control.admin;
+
+import io.gantry.common.check.Check;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.core.EncryptedValues;
+import io.gantry.control.aws.core.EncryptedValues.Value;
+import io.gantry.control.aws.crypto.EncryptionKey;
+import io.gantry.control.aws.crypto.KeyUnavailableException;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.operator.OperatorCall;
+import io.gantry.control.operator.OperatorRefused;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/**
+ * Rotates the key that encrypts secrets and parameters. The first call activates a new key. The
+ * second encrypts values with it for a few seconds, and is repeated until none remains.
+ */
+public record SecretsKeyCalls(NodeContext node) {
+    private static final int MAX_BATCH_BYTES = 256 * 1024;
+    private static final int MAX_BATCH_VALUES = 500;
+    private static final Duration MAX_CALL_TIME = Duration.ofSeconds(3);
+
+    public Map<String, OperatorCall> byName() {
+        return Map.of("rotate-secrets-key", _ -> rotate(), "reencrypt-secrets", _ -> reencrypt());
+    }
+
+    private JsonNode rotate() {
+        if (state().level() < 2) {
+            throw OperatorRefused.conflict("Keys can be rotated once all nodes are upgraded.");
+        }
+        try {
+            String fingerprint = node.keyring().generateOnAllNodes().fingerprint();
+            submit(new EncryptedValues.ActivateKey(fingerprint));
+            return JsonNodeFactory.instance.objectNode().put("fingerprint", fingerprint);
+        } catch (KeyUnavailableException unavailable) {
+            throw OperatorRefused.conflict(String.valueOf(unavailable.getMessage()));
+        }
+    }
+
+    private JsonNode reencrypt() {
+        long deadline = node.clock().nanoTime() + MAX_CALL_TIME.toNanos();
+        for (State region : state().everywhere().toList()) {
+            AccountRegion owner = Check.present(region.realm(), "identity").home();
+            Iterator<Value> outdated = outdated(region).iterator();
+            while (outdated.hasNext() && node.clock().nanoTime() - deadline < 0) {
+                String active = Check.present(EncryptedValues.activeKey(region), "active key");
+                var batch = new EncryptedValues.Reencrypt(batch(owner, outdated, active));
+                submit(new Command.Within(owner, batch));
+            }
+        }
+        long remaining = state().everywhere().flatMap(SecretsKeyCalls::outdated).count();
+        return JsonNodeFactory.instance.objectNode().put("remaining", remaining);
+    }
+
+    private static Stream<Value> outdated(State region) {
+        String active = EncryptedValues.activeKey(region);
+        return region.get(EncryptedValues.TABLE)
+                .values()
+                .filter(value -> active != null && !value.fingerprint().equals(active));
+    }
+
+    private List<Value> batch(AccountRegion owner, Iterator<Value> outdated, String active) {
+        var batch = new ArrayList<Value>();
+        int bytes = 0;
+        while (outdated.hasNext() && bytes < MAX_BATCH_BYTES && batch.size() < MAX_BATCH_VALUES) {
+            Value value = reencrypted(owner, outdated.next(), active);
+            batch.add(value);
+            bytes += value.ciphertext().length();
+        }
+        return batch;
+    }
+
+    private Value reencrypted(AccountRegion owner, Value old, String active) {
+        String binding = EncryptedValues.binding(owner, old.id());
+        try {
+            EncryptionKey oldKey = node.keyring().require(old.fingerprint());
+            byte[] plaintext = oldKey.decrypt(old.ciphertext(), binding);
+            return new Value(
+                    old.id(), active, node.keyring().require(active).encrypt(plaintext, binding));
+        } catch (KeyUnavailableException unreadable) {
+            throw OperatorRefused.conflict(
+                    "%s in %s cannot be encrypted anew. %s"
+                            .formatted(old.id(), owner, unreadable.getMessage()));
+        }
+    }
+
+    private State state() {
+        return Subjects.fresh(node.replica()).state();
+    }
+
+    private void submit(Command command) {
+        new SubmittedCall(node.commands()).accept(command);
+    }
+}
