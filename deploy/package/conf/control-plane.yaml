@@ -96,5 +96,17 @@ data-dir: /var/lib/gantry/control-plane
 # own figures for a class of operations, as class=burst/second. The same on all nodes.
 #throttling: [ecs, service-modify=10/1]
 
+# Further names and addresses under which clients reach this node, for the certificate that it
+# issues itself. Its own address and the hosts of public-url and node-url are always included.
+#tls-names: [ecs.example.com, 10.0.0.100]
+
+# Your own certificate for the API, with its chain, and its key without a passphrase, in PEM. Changed
+# files are used within 5 s; invalid ones are ignored and reported.
+#tls-cert-file: /etc/gantry/fullchain.pem
+#tls-key-file: /etc/gantry/privkey.pem
+
+# Makes /metrics and /status require "Authorization: Bearer TOKEN". The same on all nodes.
+#status-token: a-long-random-string
+
 # trace, debug, info, warn or error
 #log-level: info

@@ -8,6 +8,10 @@ endpoints:
   - http://10.0.0.2:8700
   - http://10.0.0.3:8700
 
+# For https:// endpoints: the certificate authority that "gantry tls ca" prints, trusted in addition
+# to the public ones. Default: the file that AWS_CA_BUNDLE names.
+#ca-file: /etc/gantry/ca.pem
+
 # Name or ARN of the cluster to join. The worker creates "default" if it is missing, no other.
 #cluster: default
 

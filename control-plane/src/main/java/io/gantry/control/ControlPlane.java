@@ -63,7 +63,6 @@ import io.gantry.control.services.ecs.stream.Streams;
 import io.gantry.control.services.logs.controller.LogMaintenance;
 import io.gantry.control.services.logs.core.LogsState;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -120,10 +119,12 @@ public final class ControlPlane implements AutoCloseable {
         var ids = new IdSource(clock, random);
         Peer self = config.self();
 
-        UUID joins = new Joining(config).group();
+        NodeTls tls = NodeTlsLoader.load(config, clock);
+        var security = ApiSecurity.start(config.tls(), tls, closing);
+        UUID joins = new Joining(config, security).group();
         // Closed after the log, so that it has seen all that was applied.
         var events = closing.on(new EventLog(clock));
-        NodeTls tls = NodeTlsLoader.load(config, clock);
+
         RaftNode raft =
                 closing.on(RaftNode.start(raftConfig(config, joins), events.witness(), tls));
         HazelcastLiveStore live =
@@ -150,7 +151,7 @@ public final class ControlPlane implements AutoCloseable {
         var outbound =
                 closing.on(new OutboundClient(config.limits().outbound(), () -> ports(raft)));
         var credentials = new RootCredentials(config.rootCredentials());
-        var peerClient = closing.on(new PeerClient());
+        var peerClient = closing.on(new PeerClient(tls, config.tls().statusToken()));
         var peerCalls = new PeerCalls(raft, config.node(), peerClient);
         NodeStorage storage = NodeStorage.open(config, peerCalls, closing);
         var keys = closing.on(new KeyReplication(raft, peerCalls, config.dataDirectory()));
@@ -198,7 +199,7 @@ public final class ControlPlane implements AutoCloseable {
                                 clock));
         ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
         closing.on(virtualThreads::shutdownNow);
-        Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(HttpServer.EVENT_LOOPS));
+        Vertx vertx = security.port().newVertx();
         closing.on(() -> vertx.close().await());
         var pages = new Pages(config.node(), raft, metrics);
         var streams =
@@ -211,7 +212,7 @@ public final class ControlPlane implements AutoCloseable {
                         new Streams.Settings(config.node(), config.nodeUrl()));
         var channels =
                 new DataChannels(
-                        vertx, streams, raft, clock, config.node(), id -> address(raft, id));
+                        vertx, streams, raft, clock, config.node(), id -> address(raft, id), tls);
         var modules = new ArrayList<>(logic.modules());
         modules.add(new SessionApi(logic.ecs().context(), channels));
         List<Api> apis = Modules.apis(modules);

@@ -60,7 +60,8 @@ public record ControlPlaneConfig(
         Throttling throttling,
         Records records,
         StorageConfig storage,
-        LimitsConfig limits) {
+        LimitsConfig limits,
+        TlsConfig tls) {
     private static final Duration SHORTEST_RETENTION = Duration.ofHours(1);
     private static final Duration LONGEST_RETENTION = Duration.ofDays(30);
     private static final int DEFAULT_BASE_PORT = 8700;
@@ -266,7 +267,8 @@ public record ControlPlaneConfig(
                                 text -> Throttling.parse(text.toLowerCase(Locale.ROOT)))),
                 Records.from(settings),
                 StorageConfig.from(settings),
-                LimitsConfig.from(settings));
+                LimitsConfig.from(settings),
+                TlsConfig.from(settings));
     }
 
     /** {@code NAME=URL} each. */

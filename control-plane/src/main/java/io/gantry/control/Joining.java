@@ -24,7 +24,10 @@ final class Joining {
 
     private final ControlPlaneConfig config;
 
-    Joining(ControlPlaneConfig config) {
+    private final ApiSecurity security;
+
+    Joining(ControlPlaneConfig config, ApiSecurity security) {
+        this.security = security;
         this.config = config;
     }
 
@@ -43,9 +46,9 @@ final class Joining {
                 .addKeyValue("node", config.node())
                 .addKeyValue("join", config.join())
                 .log("looks for the control plane that it is to be added to");
-        Vertx vertx = Vertx.vertx();
+        Vertx vertx = security.port().newVertx();
         var room = new WaitingRoom(vertx, config.listen(), config.self().basePort(), pages());
-        try (var client = new PeerClient()) {
+        try (var client = new PeerClient(security.tls(), config.tls().statusToken())) {
             return await(client);
         } finally {
             room.close();

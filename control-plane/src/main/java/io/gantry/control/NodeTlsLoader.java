@@ -6,6 +6,7 @@ import io.gantry.control.kernel.tls.TlsFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -14,7 +15,9 @@ final class NodeTlsLoader {
     private NodeTlsLoader() {}
 
     static NodeTls load(ControlPlaneConfig config, Clock clock) throws IOException {
-        List<String> hosts = hosts(config.self().host(), config.publicUrl(), config.nodeUrl());
+        List<String> hosts =
+                new ArrayList<>(hosts(config.self().host(), config.publicUrl(), config.nodeUrl()));
+        hosts.addAll(config.tls().names());
         return new NodeTls(config.node(), hosts, clock).load(TlsFiles.in(config.dataDirectory()));
     }
 

@@ -1,11 +1,15 @@
 package io.gantry.launcher;
 
+import io.gantry.common.http.CaBundle;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -21,6 +25,13 @@ final class RemoteOptions {
                     "nodes of a control plane elsewhere, tried one after the other (default: the"
                             + " installation of this machine, or $AWS_ENDPOINT_URL)")
     private List<String> endpoints = new ArrayList<>();
+
+    @Option(
+            names = "--ca-file",
+            paramLabel = "FILE",
+            description =
+                    "certificate authority to trust for https endpoints (default: $GANTRY_CA_FILE or $AWS_CA_BUNDLE)")
+    private @Nullable Path caFile;
 
     @Mixin private final ChoiceOptions choice = new ChoiceOptions();
 
@@ -58,12 +69,31 @@ final class RemoteOptions {
             named = List.of(variable);
         }
         HttpClient http =
-                HttpClient.newBuilder()
+                authorities(caFile)
+                        .configure(HttpClient.newBuilder())
                         .version(HttpClient.Version.HTTP_1_1)
                         .connectTimeout(Duration.ofSeconds(5))
                         .build();
         List<URI> nodes = named.stream().map(RemoteOptions::node).toList();
         return new Remote(http, nodes, key(), chosenRegion());
+    }
+
+    /** The authorities in a file, or in the one that the environment names. */
+    static CaBundle authorities(@Nullable Path named) {
+        Path file =
+                named != null
+                        ? named
+                        : Stream.of("GANTRY_CA_FILE", "AWS_CA_BUNDLE")
+                                .map(System::getenv)
+                                .filter(value -> value != null && !value.isBlank())
+                                .findFirst()
+                                .map(Path::of)
+                                .orElse(null);
+        try {
+            return CaBundle.read(file);
+        } catch (IOException invalid) {
+            throw new Failure("The CA file " + invalid.getMessage() + '.', invalid);
+        }
     }
 
     /** Reads {@code host:port} or a whole URL. */

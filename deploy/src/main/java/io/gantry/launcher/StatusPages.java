@@ -42,9 +42,19 @@ final class StatusPages {
 
     /** The page, if there is one. */
     @Nullable String text(URI uri) {
-        HttpRequest request = HttpRequest.newBuilder(uri).timeout(LIMIT).build();
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(LIMIT);
+        String token = System.getenv().getOrDefault("GANTRY_STATUS_TOKEN", "").strip();
+        boolean guarded = uri.getPath().equals("/status") || uri.getPath().equals("/metrics");
+        if (guarded && !token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
         try {
-            var response = http.send(request, BodyHandlers.ofString());
+            var response = http.send(request.build(), BodyHandlers.ofString());
+            if (guarded && response.statusCode() == 401) {
+                throw new Failure(
+                        "%s requires the node's status-token; set GANTRY_STATUS_TOKEN to it."
+                                .formatted(uri));
+            }
             return response.statusCode() == 200 ? response.body() : null;
         } catch (IOException unreachable) {
             return null;

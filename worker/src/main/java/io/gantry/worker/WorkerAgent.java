@@ -4,6 +4,7 @@ import io.gantry.common.acs.AcsMessage.GantryLeaseMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.disk.DirectoryCheck;
 import io.gantry.common.disk.DiskException;
+import io.gantry.common.http.CaBundle;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.AgentEvent;
@@ -43,6 +44,8 @@ import io.gantry.worker.session.VertxTransport;
 import io.gantry.worker.streams.StreamService;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -77,10 +80,12 @@ public final class WorkerAgent implements AutoCloseable {
                             .setEventLoopPoolSize(1)
                             .setWorkerPoolSize(1)
                             .setInternalBlockingPoolSize(1));
-    private final VertxTransport transport = new VertxTransport(vertx);
+    private final VertxTransport transport;
 
     /** Has its own connections, so that logs never delay state reports. */
-    private final VertxTransport logsTransport = new VertxTransport(vertx);
+    private final VertxTransport logsTransport;
+
+    private final CaBundle authorities;
 
     private final WorkerConfig config;
     private final Journal journal;
@@ -93,7 +98,10 @@ public final class WorkerAgent implements AutoCloseable {
     private @Nullable StreamService streams;
     private @Nullable VpcNetworks networks;
 
-    private WorkerAgent(WorkerConfig config) {
+    private WorkerAgent(WorkerConfig config, CaBundle authorities) {
+        this.authorities = authorities;
+        transport = new VertxTransport(vertx, authorities);
+        logsTransport = new VertxTransport(vertx, authorities);
         this.config = config;
         try {
             DirectoryCheck.check(config.dataDirectory(), 0, "");
@@ -114,7 +122,14 @@ public final class WorkerAgent implements AutoCloseable {
      * @throws RuntimeException if the data directory or the engine cannot be used
      */
     public static WorkerAgent start(WorkerConfig config) {
-        WorkerAgent worker = new WorkerAgent(config);
+        CaBundle authorities;
+        try {
+            authorities = CaBundle.read(config.caFile());
+        } catch (IOException invalid) {
+            throw new UncheckedIOException(
+                    "ca-file (or AWS_CA_BUNDLE): " + invalid.getMessage(), invalid);
+        }
+        WorkerAgent worker = new WorkerAgent(config, authorities);
         try {
             worker.begin();
             return worker;
@@ -198,6 +213,7 @@ public final class WorkerAgent implements AutoCloseable {
         StreamService carrier =
                 new StreamService(
                         vertx,
+                        authorities,
                         signer,
                         Clock.system(),
                         containers.streams(),
@@ -246,7 +262,8 @@ public final class WorkerAgent implements AutoCloseable {
                         config.lookups(),
                         new OwnInstallation(
                                 config.endpoints(), accessKey(), this::containerInstanceArn),
-                        credentials::get);
+                        credentials::get,
+                        authorities);
         TaskNetworks vpcs = networks == null ? TaskNetworks.DISABLED : networks;
         boolean engine =
                 switch (config.engine()) {

@@ -1,6 +1,7 @@
 package io.gantry.worker;
 
 import io.gantry.common.config.Settings;
+import io.gantry.common.http.CaBundle;
 import io.gantry.common.model.HostAccess;
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param dataDirectory of this worker alone
  * @param accessKey null to read it from {@code credentialsFile}
  * @param credentialsFile in the form of AWS' own; read again for each request
+ * @param caFile certificate authorities to trust besides the JVM's; read at the start
  * @param resources what the machine offers to tasks
  * @param reservedPorts that tasks may not have
  * @param cleanupWait from the end of a task to the removal of its containers
@@ -51,6 +53,7 @@ public record WorkerConfig(
         Path dataDirectory,
         @Nullable AccessKey accessKey,
         Path credentialsFile,
+        @Nullable Path caFile,
         Engine engine,
         Map<String, String> attributes,
         Resources resources,
@@ -79,6 +82,7 @@ public record WorkerConfig(
                     "ACCESS_KEY_ID",
                     "SECRET_ACCESS_KEY",
                     "CREDENTIALS_FILE",
+                    "CA_FILE",
                     "ENGINE",
                     "ATTRIBUTES",
                     "CAPACITY_PROVIDER",
@@ -171,6 +175,7 @@ public record WorkerConfig(
                 data,
                 accessKey(settings),
                 settings.path("CREDENTIALS_FILE", data.resolve("credentials")),
+                CaBundle.file(settings),
                 settings.choice("ENGINE", Engine.class, Engine.AUTO),
                 attributes(settings, region),
                 resources(settings),

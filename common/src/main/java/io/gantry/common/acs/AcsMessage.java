@@ -264,6 +264,25 @@ public sealed interface AcsMessage {
         public static final String LOGS = "logs";
         public static final String EXEC = "exec";
 
+        /** The same order with an https URL. */
+        public GantryStreamMessage withTls() {
+            return new GantryStreamMessage(
+                    messageId,
+                    streamId,
+                    url.replaceFirst("^http:", "https:"),
+                    kind,
+                    taskArn,
+                    containerName,
+                    command,
+                    tty,
+                    columns,
+                    rows,
+                    follow,
+                    tail,
+                    sinceSeconds,
+                    timestamps);
+        }
+
         /** The attribute of workers that understand this message. */
         public static final String CAPABILITY = "gantry.capability.streams";
 

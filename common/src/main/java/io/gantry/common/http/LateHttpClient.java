@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LateHttpClient implements AutoCloseable {
     private final Duration connectLimit;
+    private final CaBundle authorities;
     private @Nullable HttpClient made;
 
     /**
@@ -18,6 +19,12 @@ public final class LateHttpClient implements AutoCloseable {
      * @param connectLimit how long connecting may take
      */
     public LateHttpClient(Duration connectLimit) {
+        this(connectLimit, CaBundle.NONE);
+    }
+
+    /** One that also trusts {@code authorities}. */
+    public LateHttpClient(Duration connectLimit, CaBundle authorities) {
+        this.authorities = authorities;
         this.connectLimit = connectLimit;
     }
 
@@ -26,7 +33,8 @@ public final class LateHttpClient implements AutoCloseable {
         HttpClient client = made;
         if (client == null) {
             client =
-                    HttpClient.newBuilder()
+                    authorities
+                            .configure(HttpClient.newBuilder())
                             .version(HttpClient.Version.HTTP_1_1)
                             .connectTimeout(connectLimit)
                             .build();

@@ -21,6 +21,9 @@ public record HttpRequest(
         byte[] body,
         String remote) {
 
+    /** A pseudo-header that the server sets to {@code http} or {@code https}; no client can. */
+    public static final String SCHEME = ":scheme";
+
     /** One that came from nowhere in particular. */
     public HttpRequest(
             String method,

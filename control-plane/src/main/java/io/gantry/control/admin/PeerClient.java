@@ -1,19 +1,27 @@
 package io.gantry.control.admin;
 
 import io.gantry.common.http.LateHttpClient;
+import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -24,15 +32,73 @@ public final class PeerClient implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
-    private final LateHttpClient http = new LateHttpClient(CONNECT_TIMEOUT);
+    private final LateHttpClient plain = new LateHttpClient(CONNECT_TIMEOUT);
+    private final NodeTls tls;
+    private final String statusToken;
+    private @Nullable HttpClient secure;
+
+    /**
+     * Connects as the mode of {@code tls} says.
+     *
+     * @param statusToken what the status pages of other nodes require; empty for nothing
+     */
+    public PeerClient(NodeTls tls, String statusToken) {
+        this.tls = tls;
+        this.statusToken = statusToken;
+    }
+
+    /** The scheme with which clients reach the API of any member. */
+    String scheme() {
+        return tls.mode().connectsWithTls() ? "https" : "http";
+    }
 
     public URI uri(String address, String path) {
-        return URI.create("http://" + address + path);
+        URI uri = URI.create(scheme() + "://" + address + path);
+        if (!isSecure(uri) || uri.getHost() == null) {
+            return uri;
+        }
+        // The JDK sends the configured server name only if the URI holds an IP address.
+        try {
+            String ip = InetAddress.getByName(uri.getHost()).getHostAddress();
+            return URI.create(
+                    "https://"
+                            + (ip.contains(":") ? '[' + ip + ']' : ip)
+                            + ':'
+                            + uri.getPort()
+                            + path);
+        } catch (UnknownHostException reportedByTheRequest) {
+            return uri;
+        }
+    }
+
+    private static boolean isSecure(URI uri) {
+        return "https".equals(uri.getScheme());
+    }
+
+    /** The client for the node's current certificate. */
+    private synchronized HttpClient secure() {
+        SSLContext context = tls.peerContext();
+        HttpClient client = secure;
+        if (client == null || !client.sslContext().equals(context)) {
+            // The previous client ends its requests, and is then collected with its connections.
+            var parameters = new SSLParameters();
+            parameters.setProtocols(new String[] {"TLSv1.3"});
+            parameters.setServerNames(List.of(new SNIHostName(NodeTls.PEER_NAME)));
+            client =
+                    HttpClient.newBuilder()
+                            .version(HttpClient.Version.HTTP_1_1)
+                            .connectTimeout(CONNECT_TIMEOUT)
+                            .sslContext(context)
+                            .sslParameters(parameters)
+                            .build();
+            secure = client;
+        }
+        return client;
     }
 
     /** Completes with the body, or fails unless the status is 200. Cancelling ends the request. */
     public <T> CompletableFuture<T> send(HttpRequest request, BodyHandler<T> body) {
-        return http.get()
+        return (isSecure(request.uri()) ? secure() : plain.get())
                 .sendAsync(
                         request,
                         head ->
@@ -68,16 +134,25 @@ public final class PeerClient implements AutoCloseable {
     /** The status page, which needs no signature; null if no node answers there. */
     public @Nullable JsonNode status(String address) {
         try {
-            var request = HttpRequest.newBuilder(uri(address, "/status")).build();
+            var request = HttpRequest.newBuilder(uri(address, "/status"));
+            if (!statusToken.isEmpty()) {
+                request.header("Authorization", "Bearer " + statusToken);
+            }
             return JsonMapper.shared()
-                    .readTree(await(send(request, BodyHandlers.ofByteArray()), STATUS_TIMEOUT));
+                    .readTree(
+                            await(
+                                    send(request.build(), BodyHandlers.ofByteArray()),
+                                    STATUS_TIMEOUT));
         } catch (IOException | JacksonException | IllegalArgumentException noNode) {
             return null;
         }
     }
 
     @Override
-    public void close() {
-        http.close();
+    public synchronized void close() {
+        plain.close();
+        if (secure != null) {
+            secure.shutdownNow();
+        }
     }
 }

@@ -55,7 +55,13 @@ final class ConnectionLimiter {
     void accept(HttpConnection connection) {
         ChannelHandlerContext vertx = ((ConnectionBase) connection).channelHandlerContext();
         var meter = new Meter(vertx.channel());
-        vertx.pipeline().addFirst(meter).addBefore(vertx.name(), null, meter.new Messages());
+        // After TLS, so that it counts and writes plain text.
+        if (vertx.pipeline().get(TlsDetector.NAME) == null) {
+            vertx.pipeline().addFirst(meter);
+        } else {
+            vertx.pipeline().addAfter(TlsDetector.NAME, null, meter);
+        }
+        vertx.pipeline().addBefore(vertx.name(), null, meter.new Messages());
         if (connections.incrementAndGet() > limits.maxConnections()) {
             meter.reject(
                     503,

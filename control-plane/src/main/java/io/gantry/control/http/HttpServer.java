@@ -172,6 +172,11 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private void handle(HttpServerRequest request) {
+        HttpReply rejection = ApiPort.rejection(request);
+        if (rejection != null) {
+            reject(request, rejection);
+            return;
+        }
         if (request.headers().entries().size() > MAX_HEADERS) {
             reject(
                     request,
@@ -294,6 +299,7 @@ public final class HttpServer implements AutoCloseable {
                                         name.toLowerCase(Locale.ROOT),
                                         value,
                                         (first, next) -> first + ',' + next));
+        headers.put(HttpRequest.SCHEME, request.isSSL() ? "https" : "http");
         String path = request.path() == null ? "/" : request.path();
         SocketAddress sender = request.remoteAddress();
         String remote = sender == null ? null : sender.hostAddress();

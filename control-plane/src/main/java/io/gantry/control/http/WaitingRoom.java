@@ -34,7 +34,8 @@ public final class WaitingRoom implements AutoCloseable {
     }
 
     private void answer(HttpServerRequest request) {
-        Page page = pages.get(request.path());
+        HttpReply rejection = ApiPort.rejection(request);
+        Page page = rejection == null ? pages.get(request.path()) : () -> rejection;
         if (page == null) {
             request.response()
                     .setStatusCode(503)

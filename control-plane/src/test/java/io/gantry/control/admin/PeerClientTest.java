@@ -3,6 +3,7 @@ package io.gantry.control.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class PeerClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final PeerClient client = new PeerClient();
+    private final PeerClient client = new PeerClient(NodeTls.off(), "");
     private final ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
     private final CompletableFuture<InputStream> response =
             client.send(

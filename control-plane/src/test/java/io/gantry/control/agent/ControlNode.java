@@ -7,6 +7,7 @@ import io.gantry.control.ControlPlaneConfig.Auth;
 import io.gantry.control.ControlPlaneConfig.Peer;
 import io.gantry.control.LimitsConfig;
 import io.gantry.control.StorageConfig;
+import io.gantry.control.TlsConfig;
 import io.gantry.control.services.ecs.core.gate.Throttling;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -107,7 +108,8 @@ final class ControlNode implements AutoCloseable {
                         Throttling.OFF,
                         ControlPlaneConfig.Records.USUAL,
                         StorageConfig.DEFAULT,
-                        LimitsConfig.DEFAULT);
+                        LimitsConfig.DEFAULT,
+                        TlsConfig.DEFAULT);
         return new ControlNode(url, ControlPlane.start(config));
     }
 

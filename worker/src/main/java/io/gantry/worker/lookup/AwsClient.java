@@ -1,11 +1,12 @@
 package io.gantry.worker.lookup;
 
 import io.gantry.common.acs.AcsJson;
+import io.gantry.common.http.CaBundle;
+import io.gantry.common.http.LateHttpClient;
 import io.gantry.common.wire.SigV4Signer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -30,12 +31,10 @@ final class AwsClient {
     private static final Pattern XML_MESSAGE = Pattern.compile("<Message>([^<]*)</Message>");
 
     /** Made when the first request is sent: most workers never send one. */
-    private static final class Shared {
-        static final HttpClient HTTP =
-                HttpClient.newBuilder()
-                        .connectTimeout(CONNECT_LIMIT)
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .build();
+    private final LateHttpClient http;
+
+    AwsClient(CaBundle authorities) {
+        http = new LateHttpClient(CONNECT_LIMIT, authorities);
     }
 
     /** Which service of which region a request is for. */
@@ -90,7 +89,7 @@ final class AwsClient {
         return send("GET", uri, service, Map.of(), new byte[0], key);
     }
 
-    private static Answer send(
+    private Answer send(
             String method,
             URI uri,
             Service service,
@@ -121,7 +120,7 @@ final class AwsClient {
         return message == null ? failure.getClass().getSimpleName() : message;
     }
 
-    private static Answer sendOnce(
+    private Answer sendOnce(
             String method,
             URI uri,
             Service service,
@@ -147,7 +146,7 @@ final class AwsClient {
                         Instant.now())
                 .forEach(request::header);
         HttpResponse<InputStream> response =
-                Shared.HTTP.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+                http.get().send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
         try (InputStream content = response.body()) {
             byte[] bytes = content.readNBytes(BODY_LIMIT_BYTES + 1);
             Map<String, String> answered = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

@@ -3,6 +3,7 @@ package io.gantry.worker.lookup;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsTask.RoleCredentials;
+import io.gantry.common.http.CaBundle;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.RegistryLogin;
 import java.time.Duration;
@@ -31,12 +32,13 @@ public final class Lookups implements ContainerNeeds {
     public Lookups(
             LookupSettings settings,
             OwnInstallation installation,
-            Function<String, @Nullable RoleCredentials> pushed) {
+            Function<String, @Nullable RoleCredentials> pushed,
+            CaBundle authorities) {
         this(
                 settings,
                 installation,
                 new ExecutionRole(pushed, CREDENTIALS_LIMIT),
-                new AwsClient(),
+                new AwsClient(authorities),
                 new WorkerAwsCredentials(installation, WorkerAwsCredentials::defaultChain));
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.worker.session;
 
+import io.gantry.common.http.CaBundle;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
@@ -25,13 +26,14 @@ public final class VertxTransport implements Transport, AutoCloseable {
     private final WebSocketClient sockets;
 
     /** Uses the event loops of {@code vertx}. */
-    public VertxTransport(Vertx vertx) {
+    public VertxTransport(Vertx vertx, CaBundle authorities) {
         http =
                 vertx.createHttpClient(
-                        new HttpClientOptions().setConnectTimeout(CONNECT_TIMEOUT_MILLIS));
+                        VertxTrust.configure(new HttpClientOptions(), authorities)
+                                .setConnectTimeout(CONNECT_TIMEOUT_MILLIS));
         sockets =
                 vertx.createWebSocketClient(
-                        new WebSocketClientOptions()
+                        VertxTrust.configure(new WebSocketClientOptions(), authorities)
                                 .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
                                 .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
                                 .setMaxFrameSize(LARGEST_MESSAGE_BYTES));

@@ -1,6 +1,7 @@
 package io.gantry.worker.streams;
 
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
+import io.gantry.common.http.CaBundle;
 import io.gantry.common.stream.StreamControl;
 import io.gantry.common.time.Clock;
 import io.gantry.worker.core.LocalContainer;
@@ -10,6 +11,7 @@ import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.ContainerStreams.ExecAsk;
 import io.gantry.worker.runtime.ContainerStreams.LogsAsk;
 import io.gantry.worker.session.RequestSigner;
+import io.gantry.worker.session.VertxTrust;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.UpgradeRejectedException;
 import io.vertx.core.http.WebSocketClient;
@@ -52,6 +54,7 @@ public final class StreamService implements AutoCloseable {
      */
     public StreamService(
             Vertx vertx,
+            CaBundle authorities,
             RequestSigner signer,
             Clock clock,
             ContainerStreams containers,
@@ -64,7 +67,7 @@ public final class StreamService implements AutoCloseable {
         // Vert.x keeps a limit for each host, which is a node here.
         sockets =
                 vertx.createWebSocketClient(
-                        new WebSocketClientOptions()
+                        VertxTrust.configure(new WebSocketClientOptions(), authorities)
                                 .setMaxConnections(2 * MOST)
                                 .setConnectTimeout(CONNECT_LIMIT_MILLIS)
                                 .setMaxMessageSize(LARGEST_MESSAGE_BYTES)

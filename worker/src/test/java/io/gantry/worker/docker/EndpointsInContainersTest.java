@@ -10,6 +10,7 @@ import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.common.acs.AcsVolume;
+import io.gantry.common.http.CaBundle;
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Clock;
 import io.gantry.worker.core.AgentAction;
@@ -94,7 +95,7 @@ final class EndpointsInContainersTest {
     private final BlockingQueue<AgentEvent> events = new LinkedBlockingQueue<>();
     private final Map<ContainerKey, RuntimeFacts> facts = new ConcurrentHashMap<>();
     private final Vertx vertx = Vertx.vertx();
-    private final VertxTransport transport = new VertxTransport(vertx);
+    private final VertxTransport transport = new VertxTransport(vertx, CaBundle.NONE);
     private final CredentialStore credentials = new CredentialStore();
     private EndpointServer server = server(this::state, credentials);
     private final DockerRuntime runtime =

@@ -14,6 +14,7 @@ import io.gantry.common.acs.AcsContainerBuilder;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.common.check.Check;
+import io.gantry.common.http.CaBundle;
 import io.gantry.worker.runtime.NamedFailureException;
 import io.gantry.worker.runtime.RegistryLogin;
 import io.gantry.worker.session.AccessKey;
@@ -82,7 +83,7 @@ final class LookupsTest {
                 settings,
                 installation,
                 new ExecutionRole(pushed::get, Duration.ofMillis(300)),
-                new AwsClient(),
+                new AwsClient(CaBundle.NONE),
                 new WorkerAwsCredentials(installation, () -> chain));
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.http.CaBundle;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
@@ -40,7 +41,8 @@ final class SecretValuesTest {
                                     "arn:aws:ecs:us-east-1:"
                                             + ACCOUNT
                                             + ":container-instance/demo/i"),
-                    _ -> null);
+                    _ -> null,
+                    CaBundle.NONE);
 
     SecretValuesTest() throws IOException {
         storeSecret("{\"user\":\"joe\",\"password\":\"swordfish\",\"rate\":1.50}");

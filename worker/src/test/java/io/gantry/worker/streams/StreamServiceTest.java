@@ -6,6 +6,7 @@ import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.check.Check;
+import io.gantry.common.http.CaBundle;
 import io.gantry.common.stream.Channel;
 import io.gantry.common.stream.StreamControl;
 import io.gantry.common.time.Clock;
@@ -56,6 +57,7 @@ final class StreamServiceTest {
     private final StreamService service =
             new StreamService(
                     vertx,
+                    CaBundle.NONE,
                     (method, uri, headers, body, now) -> Map.of("Authorization", "signed"),
                     Clock.system(),
                     new Script(),

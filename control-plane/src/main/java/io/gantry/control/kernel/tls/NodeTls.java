@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -23,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  * it is used after a third of its lifetime. Safe for use by many threads.
  */
 public final class NodeTls {
+    /**
+     * A name in every node's certificate. A peer sends it as the server name to the API port, to
+     * get this certificate rather than the operator's. It is never resolved.
+     */
+    public static final String PEER_NAME = "node.gantry.internal";
+
     private static final Duration LIFETIME = Duration.ofDays(90);
 
     private record Current(Issued issued, SSLContext context, Instant issuedAt) {}
@@ -42,7 +49,7 @@ public final class NodeTls {
      */
     public NodeTls(String node, List<String> hosts, Clock clock) {
         this.node = node;
-        this.hosts = List.copyOf(hosts);
+        this.hosts = Stream.concat(hosts.stream(), Stream.of(PEER_NAME)).toList();
         this.clock = clock;
     }
 

@@ -62,7 +62,12 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
 
         @Override
         public void send(AcsMessage message) {
-            String frame = AcsCodec.encode(message);
+            String frame =
+                    AcsCodec.encode(
+                            message instanceof AcsMessage.GantryStreamMessage order
+                                            && socket.isSsl()
+                                    ? order.withTls()
+                                    : message);
             context.runOnContext(
                     go -> {
                         if (!socket.isClosed()) {

@@ -370,9 +370,11 @@ public final class EcsApi {
         reads(
                 ListAttributesRequest.class,
                 (quorum, request) -> new Attributes(quorum).list(request));
-        reads(
+        api.on(
                 DiscoverPollEndpointRequest.class,
-                (quorum, request) -> new Agents(context, quorum).discover(request));
+                (caller, _) ->
+                        new Agents(context, EcsRequest.reading(context.of(caller), caller))
+                                .discover(caller));
         writes(
                 SubmitTaskStateChangeRequest.class,
                 (quorum, request) -> new Agents(context, quorum).task(request));

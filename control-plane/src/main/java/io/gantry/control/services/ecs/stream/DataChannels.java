@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.stream;
 import io.gantry.common.time.Clock;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.ecs.api.task.CommandSessions;
 import io.gantry.control.services.ecs.exec.DataChannel;
 import io.gantry.control.services.ecs.stream.SessionTokens.Purpose;
@@ -61,8 +62,9 @@ public final class DataChannels implements CommandSessions {
             Replica replica,
             Clock clock,
             String node,
-            Function<String, @Nullable String> addresses) {
-        this(vertx, streams, replica, clock, node, addresses, Patience.USUAL);
+            Function<String, @Nullable String> addresses,
+            NodeTls tls) {
+        this(vertx, streams, replica, clock, node, addresses, tls, Patience.USUAL);
     }
 
     DataChannels(
@@ -72,6 +74,7 @@ public final class DataChannels implements CommandSessions {
             Clock clock,
             String node,
             Function<String, @Nullable String> addresses,
+            NodeTls tls,
             Patience patience) {
         this.vertx = vertx;
         this.streams = streams;
@@ -79,7 +82,7 @@ public final class DataChannels implements CommandSessions {
         this.clock = clock;
         this.patience = patience;
         this.tokens = new SessionTokens(replica, clock, random, TOKEN_LIFETIME);
-        this.neighbours = new Neighbours(vertx, addresses);
+        this.neighbours = new Neighbours(vertx, addresses, tls);
     }
 
     /** What to serve, by path. Tokens stand for signatures here. */

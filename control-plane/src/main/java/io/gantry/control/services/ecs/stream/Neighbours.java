@@ -1,11 +1,11 @@
 package io.gantry.control.services.ecs.stream;
 
+import io.gantry.control.http.PeerSockets;
+import io.gantry.control.kernel.tls.NodeTls;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocket;
-import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
-import io.vertx.core.http.WebSocketConnectOptions;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ final class Neighbours {
     private static final int CONNECT_LIMIT_MILLIS = 3_000;
     private static final int LARGEST_MESSAGE_BYTES = 4 << 20;
 
-    private final WebSocketClient sockets;
+    private final PeerSockets sockets;
     private final Function<String, @Nullable String> addresses;
 
     /**
@@ -23,15 +23,18 @@ final class Neighbours {
      *
      * @param addresses by the names of nodes, {@code host:port}
      */
-    Neighbours(Vertx vertx, Function<String, @Nullable String> addresses) {
+    Neighbours(Vertx vertx, Function<String, @Nullable String> addresses, NodeTls tls) {
+
         this.addresses = addresses;
         sockets =
-                vertx.createWebSocketClient(
+                new PeerSockets(
+                        vertx,
                         new WebSocketClientOptions()
                                 .setMaxConnections(MOST)
                                 .setConnectTimeout(CONNECT_LIMIT_MILLIS)
                                 .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
-                                .setMaxFrameSize(LARGEST_MESSAGE_BYTES));
+                                .setMaxFrameSize(LARGEST_MESSAGE_BYTES),
+                        tls);
     }
 
     /** Opens what a node serves at that path, with its query. */
@@ -41,10 +44,7 @@ final class Neighbours {
         if (address == null || colon < 0) {
             return Future.failedFuture("There is no node " + node);
         }
-        return sockets.connect(
-                new WebSocketConnectOptions()
-                        .setHost(address.substring(0, colon))
-                        .setPort(Integer.parseInt(address.substring(colon + 1)))
-                        .setURI(path));
+        return sockets.open(
+                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)), path);
     }
 }

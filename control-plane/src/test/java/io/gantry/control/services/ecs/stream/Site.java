@@ -12,6 +12,7 @@ import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.admin.World;
 import io.gantry.control.http.HttpServer;
+import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.metrics.Metrics;
 import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.services.ecs.api.task.CommandSessions;
@@ -98,7 +99,9 @@ final class Site implements AutoCloseable {
                                 most,
                                 dialLimit,
                                 Duration.ofSeconds(20)));
-        channels = new DataChannels(vertx, streams, world.log, clock(), node, neighbours::get);
+        channels =
+                new DataChannels(
+                        vertx, streams, world.log, clock(), node, neighbours::get, NodeTls.off());
         Map<String, HttpServer.Upgrade> upgrades = new HashMap<>(streams.upgrades());
         upgrades.putAll(channels.upgrades());
         server =

@@ -2,6 +2,8 @@ package io.gantry.control.services.ecs.api.instance;
 
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.TaskId;
+import io.gantry.common.wire.Caller;
+import io.gantry.common.wire.HttpRequest;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.api.common.ApiContext;
@@ -20,7 +22,6 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerStateChange;
-import software.amazon.awssdk.services.ecs.model.DiscoverPollEndpointRequest;
 import software.amazon.awssdk.services.ecs.model.DiscoverPollEndpointResponse;
 import software.amazon.awssdk.services.ecs.model.NetworkBinding;
 import software.amazon.awssdk.services.ecs.model.SubmitAttachmentStateChangesRequest;
@@ -47,10 +48,12 @@ public final class Agents {
         this.quorum = quorum;
     }
 
-    public DiscoverPollEndpointResponse discover(DiscoverPollEndpointRequest request) {
+    /** An agent that asks over TLS is given URLs with TLS. */
+    public DiscoverPollEndpointResponse discover(Caller caller) {
+        String scheme = "https".equals(caller.header(HttpRequest.SCHEME)) ? "https:" : "http:";
         return DiscoverPollEndpointResponse.builder()
-                .endpoint(context.endpoints().agents())
-                .telemetryEndpoint(context.endpoints().telemetry())
+                .endpoint(context.endpoints().agents().replaceFirst("^http:", scheme))
+                .telemetryEndpoint(context.endpoints().telemetry().replaceFirst("^http:", scheme))
                 .build();
     }
 

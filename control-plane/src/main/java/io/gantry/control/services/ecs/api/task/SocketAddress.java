@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.api.task;
 
 import io.gantry.common.wire.Caller;
+import io.gantry.common.wire.HttpRequest;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import java.net.URI;
 import java.util.Locale;
@@ -15,12 +16,13 @@ final class SocketAddress {
         URI known = URI.create(endpoints.agents());
         String given = caller.header("host");
         String host = given == null ? known.getRawAuthority() : given;
-        // Nodes speak plain HTTP; if a client does not, there is a proxy before them.
+        // A proxy may have ended the client's TLS.
         String protocol = caller.header("x-forwarded-proto");
         boolean secure =
                 protocol == null
-                        ? host.equalsIgnoreCase(known.getRawAuthority())
-                                && "https".equals(known.getScheme())
+                        ? "https".equals(caller.header(HttpRequest.SCHEME))
+                                || (host.equalsIgnoreCase(known.getRawAuthority())
+                                        && "https".equals(known.getScheme()))
                         : protocol.toLowerCase(Locale.ROOT).startsWith("https");
         return (secure ? "wss://" : "ws://") + host;
     }
