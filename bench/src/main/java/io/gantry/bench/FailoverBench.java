@@ -44,8 +44,17 @@ final class FailoverBench implements Callable<Integer> {
     @Option(names = "--worker-kills", paramLabel = "N", description = "(default: ${DEFAULT-VALUE})")
     private int workerKills = 10;
 
+    @Option(
+            names = "--tls",
+            description = "instead, kill leaders of the replicated log with mutual TLS and without")
+    private boolean tls;
+
     @Override
     public Integer call() throws Exception {
+        if (tls) {
+            TlsComparison.failover(options, kills);
+            return 0;
+        }
         Report report = options.report("failover", Etcd.version() + ", Docker Swarm", kills);
         // First, so that whoever cannot have it learns that at once.
         List<Double> swarm = killWorkersOfSwarm();

@@ -34,6 +34,11 @@ final class RaftBench implements Callable<Integer> {
     private boolean clientsOnly;
 
     @Option(
+            names = "--tls",
+            description = "instead, in-process writes with mutual TLS beside those without")
+    private boolean tls;
+
+    @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
             description =
@@ -46,6 +51,10 @@ final class RaftBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (tls) {
+            TlsComparison.writes(options, Duration.ofSeconds(warmUpSeconds));
+            return 0;
+        }
         Report report = options.report("raft", Etcd.version());
         try (Scratch scratch = options.scratch()) {
             ClientComparison.run(
@@ -89,7 +98,7 @@ final class RaftBench implements Callable<Integer> {
     }
 
     /** Threads within a member of the group. */
-    private static Contender callers(
+    static Contender callers(
             RaftGroup group, boolean atLeader, String verb, int outstanding, Duration time) {
         String line = verb + ' ' + outstanding + ' ' + time.toMillis();
         // Another node may lead after the processors have been overrun.

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes that found a group, each in a process of its own that answers to {@code leads}. */
-record RaftGroup(List<Child> nodes) {
+record RaftGroup(List<Child> nodes, int firstPort, List<String> options) {
     static final int NODES = 3;
 
     /**
@@ -19,15 +19,26 @@ record RaftGroup(List<Child> nodes) {
      */
     static RaftGroup start(Scratch scratch, Class<?> member, int ports, List<String> options)
             throws IOException {
-        String first = String.valueOf(Scratch.freePorts(ports * NODES));
-        var nodes = new ArrayList<Child>();
+        var empty = new RaftGroup(List.of(), Scratch.freePorts(ports * NODES), options);
+        return empty.restartEnded(scratch, member);
+    }
+
+    /** Starts each node that has no running process. */
+    RaftGroup restartEnded(Scratch scratch, Class<?> member) throws IOException {
+        var running = new ArrayList<Child>();
         for (int i = 0; i < NODES; i++) {
-            String id = "n" + i;
-            String name = member.getSimpleName() + '-' + id;
-            List<String> arguments = List.of(scratch.file(name).toString(), id, first);
-            nodes.add(scratch.start(name, member, options, arguments));
+            String name = name(member, i);
+            List<String> arguments =
+                    List.of(scratch.file(name).toString(), "n" + i, String.valueOf(firstPort));
+            boolean alive = i < nodes.size() && nodes.get(i).process().isAlive();
+            running.add(alive ? nodes.get(i) : scratch.start(name, member, options, arguments));
         }
-        return new RaftGroup(List.copyOf(nodes));
+        return new RaftGroup(List.copyOf(running), firstPort, options);
+    }
+
+    /** The name of a node's process and of its directory. */
+    static String name(Class<?> member, int number) {
+        return member.getSimpleName() + "-n" + number;
     }
 
     /** The node that leads, or one that does not; waits until there is one. */

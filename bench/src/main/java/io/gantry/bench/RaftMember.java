@@ -1,8 +1,11 @@
 package io.gantry.bench;
 
+import io.gantry.control.kernel.log.ApplyListener;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.raft.RaftConfig.Peer;
 import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import io.gantry.control.services.ecs.core.state.AccountSetting;
 import java.nio.file.Path;
@@ -16,8 +19,10 @@ import java.util.stream.Stream;
 /** One process of {@link RaftBench}: a node of the replicated log, and those who use it there. */
 final class RaftMember {
     private final RaftNode node;
+    private final NodeTls tls;
 
-    private RaftMember(RaftNode node) {
+    private RaftMember(RaftNode node, NodeTls tls) {
+        this.tls = tls;
         this.node = node;
     }
 
@@ -26,8 +31,11 @@ final class RaftMember {
         var config =
                 RaftConfig.of(
                         arguments[1], peers(Integer.parseInt(arguments[2])), Path.of(arguments[0]));
-        try (RaftNode node = RaftNode.start(config)) {
-            Child.serve(new RaftMember(node)::answer);
+        NodeTls tls =
+                new NodeTls(config.id(), List.of("127.0.0.1"), config.clock())
+                        .load(TlsFiles.in(config.dataDirectory()));
+        try (RaftNode node = RaftNode.start(config, ApplyListener.NOBODY, tls)) {
+            Child.serve(new RaftMember(node, tls)::answer);
         }
     }
 
@@ -44,6 +52,8 @@ final class RaftMember {
             case "writes" -> load(words, () -> write().get()).print();
             case "bursts" -> load(words, this::burst).times(RaftBench.BURST).print();
             case "reads" -> load(words, this::read).print();
+            case "tls" -> tls.mode().name();
+            case "gap" -> String.valueOf(writeGapMillis());
             default -> throw new IllegalArgumentException(words.toString());
         };
     }
@@ -52,6 +62,22 @@ final class RaftMember {
     static Measured load(List<String> words, Load.Call call) throws Exception {
         Duration time = Duration.ofMillis(Long.parseLong(words.get(2)));
         return Load.run(Integer.parseInt(words.get(1)), time, call);
+    }
+
+    /** Writes until another node leads, and returns the longest time that one write took. */
+    private double writeGapMillis() throws Exception {
+        write().get();
+        String first = node.role().leader();
+        long longest = 0;
+        boolean replaced = false;
+        while (!replaced) {
+            String leader = node.role().leader();
+            replaced = !leader.isEmpty() && !leader.equals(first);
+            long began = System.nanoTime();
+            write().get();
+            longest = Math.max(longest, System.nanoTime() - began);
+        }
+        return longest / 1e6;
     }
 
     private void burst() throws Exception {

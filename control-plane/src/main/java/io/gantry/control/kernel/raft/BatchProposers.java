@@ -9,7 +9,6 @@ import io.gantry.control.kernel.state.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** What takes commands to the leader: a queue, and a few carriers that empty it. */
@@ -24,12 +23,12 @@ final class BatchProposers {
     private final List<Thread> threads = new ArrayList<>();
 
     /** Carriers that do not run yet. */
-    BatchProposers(Group group, RaftConfig.Limits limits, RaftProperties properties, Clock clock) {
+    BatchProposers(Group group, RaftConfig.Limits limits, ChannelTls tls, Clock clock) {
         this.queue = new CommandQueue(limits);
         // Leaves room for the rest of a batch, which may be a byte short of full.
         this.mostBytes = RatisSettings.ENTRY_BYTES - 2 * limits.batchBytes();
         for (int i = 0; i < COUNT; i++) {
-            var link = new PeerLink(group, properties);
+            var link = new PeerLink(group, tls);
             links.add(link);
             carriers.add(new BatchProposer(group, link, queue, clock));
         }

@@ -103,7 +103,7 @@ final class FastFailover {
         try (var socket = new Socket()) {
             socket.setSoTimeout(BETWEEN_LOOKS_MILLIS);
             socket.connect(NetUtils.createSocketAddr(leader.getAddress()), BETWEEN_LOOKS_MILLIS);
-            // Ratis says nothing unasked.
+            // The leader sends nothing, and closes a silent connection after a few seconds.
             boolean open = true;
             while (open && leader.getId().equals(watched)) {
                 try {

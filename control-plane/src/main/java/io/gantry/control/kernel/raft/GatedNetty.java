@@ -7,7 +7,6 @@ import java.lang.reflect.Proxy;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.Callable;
 import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.netty.NettyFactory;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -23,15 +22,17 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Netty transport with a {@link DurabilityGate} on both of its sides. Ratis makes it by its
+ * A {@link RaftTransport} with a {@link DurabilityGate} on both of its sides. Ratis makes it by its
  * name, and finds the gate among the parameters, with those who tell followers of commits.
  */
 final class GatedNetty implements RpcType {
     private static final String GATE = "gate";
     private static final String NOTICES = "notices";
+    private static final String TLS = "tls";
 
-    static Parameters parameters(DurabilityGate gate, CommitNotices notices) {
+    static Parameters parameters(DurabilityGate gate, CommitNotices notices, ChannelTls tls) {
         var parameters = new Parameters();
+        parameters.put(TLS, tls, ChannelTls.class);
         parameters.put(GATE, gate, DurabilityGate.class);
         parameters.put(NOTICES, notices, CommitNotices.class);
         return parameters;
@@ -45,22 +46,23 @@ final class GatedNetty implements RpcType {
     @Override
     public ServerFactory newFactory(Parameters parameters) {
         return new Factory(
-                new NettyFactory(parameters),
+                parameters.getNonNull(TLS, ChannelTls.class),
                 parameters.getNonNull(GATE, DurabilityGate.class),
                 parameters.getNonNull(NOTICES, CommitNotices.class));
     }
 
-    private record Factory(NettyFactory netty, DurabilityGate gate, CommitNotices notices)
+    private record Factory(ChannelTls tls, DurabilityGate gate, CommitNotices notices)
             implements ServerFactory {
         @Override
         public SupportedRpcType getRpcType() {
-            return netty.getRpcType();
+            return SupportedRpcType.NETTY;
         }
 
         @Override
         public LogAppender newLogAppender(
                 RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-            return notices.with(netty.newLogAppender(withOwnLock(division), leader, follower));
+            return notices.with(
+                    ServerFactory.super.newLogAppender(withOwnLock(division), leader, follower));
         }
 
         @Override
@@ -79,7 +81,7 @@ final class GatedNetty implements RpcType {
                                                 gate.install(server, snapshot);
                                         default -> null;
                                     });
-            RaftServerRpc others = netty.newRaftServerRpc(gated);
+            RaftServerRpc others = new RaftTransport(gated, tls);
             return wrap(
                     RaftServerRpc.class,
                     others,

@@ -4,6 +4,7 @@ import io.gantry.common.disk.DiskException;
 import io.gantry.common.disk.DiskTrouble;
 import io.gantry.common.time.LoopThread;
 import io.gantry.control.kernel.log.ApplyListener;
+import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ final class NodeParts implements ReplicaStateMachine.Events {
     final FounderFiles founders;
     final boolean founds;
     final DurabilityGate gate;
+    final ChannelTls tls;
     final AtomicBoolean deserted = new AtomicBoolean();
     private final CommitNotices notices;
     final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -42,7 +44,7 @@ final class NodeParts implements ReplicaStateMachine.Events {
      * @throws IOException if the directory is damaged, cannot be written, or is that of a node that
      *     was removed
      */
-    NodeParts(RaftConfig config, DataDirectory directory, ApplyListener witness)
+    NodeParts(RaftConfig config, DataDirectory directory, ApplyListener witness, NodeTls nodeTls)
             throws IOException {
         this.directory = config.dataDirectory();
         files = new GroupFiles(config.dataDirectory());
@@ -61,6 +63,7 @@ final class NodeParts implements ReplicaStateMachine.Events {
         }
         loop = new LoopThread("raft-" + config.id());
         applied = new AppliedIndex(loop);
+        tls = new ChannelTls(nodeTls);
         notices = new CommitNotices(loop);
         machine = new ReplicaStateMachine(config, directory.seed(), applied, this);
         machine.witness(witness);
@@ -71,7 +74,7 @@ final class NodeParts implements ReplicaStateMachine.Events {
                             .setGroup(initial)
                             .setStateMachine(machine)
                             .setProperties(RatisSettings.of(config, directory.raft()))
-                            .setParameters(GatedNetty.parameters(gate, notices))
+                            .setParameters(GatedNetty.parameters(gate, notices, tls))
                             .setOption(RaftStorage.StartupOption.RECOVER)
                             .build();
         } catch (IOException | RuntimeException failed) {

@@ -6,36 +6,37 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import org.apache.ratis.client.RaftClientRpc;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.netty.NettyFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerReplyProto;
+import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.ratis.protocol.exceptions.RaftException;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 
 /**
  * One connection to each of the other nodes, made when it is first used and made anew after a
  * failure.
  *
- * <p>The server end of the Netty transport handles the requests of a connection one after the other
- * and blocks on each until it is answered. So whoever wants two requests under way needs two links.
+ * <p>The server end of {@link RaftTransport} handles the requests of a connection one after the
+ * other and blocks on each until it is answered. So whoever wants two requests under way needs two
+ * links.
  */
 final class PeerLink implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
     /** Connecting blocks, for long if the other machine is down. */
     private static final Executor CONNECTING = Executors.newVirtualThreadPerTaskExecutor();
 
-    private final RaftClientRpc rpc;
+    private final PeerConnections connections;
     private final Group group;
 
-    PeerLink(Group group, RaftProperties properties) {
+    PeerLink(Group group, ChannelTls tls) {
         this.group = group;
-        this.rpc = new NettyFactory(new Parameters()).newRaftClientRpc(group.client(), properties);
+        this.connections = new PeerConnections("raft-link-" + group.self(), tls);
     }
 
     /** The answer of {@code request.getServerId()}, or whatever went wrong on the way. */
@@ -46,9 +47,9 @@ final class PeerLink implements AutoCloseable {
                     new LogUnavailable(request.getServerId() + " is no member of the group"));
         }
         // Does nothing if the peer is known.
-        rpc.addRaftPeers(List.of(peer));
+        connections.addRaftPeers(List.of(peer));
         return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(rpc::sendRequestAsync, CONNECTING)
+                .thenComposeAsync(this::call, CONNECTING)
                 .whenComplete(
                         (reply, failure) -> {
                             if (failure != null) {
@@ -57,31 +58,53 @@ final class PeerLink implements AutoCloseable {
                         });
     }
 
+    private CompletableFuture<RaftClientReply> call(RaftClientRequest request) {
+        var message =
+                RaftNettyServerRequestProto.newBuilder()
+                        .setRaftClientRequest(ClientProtoUtils.toRaftClientRequestProto(request))
+                        .build();
+        try {
+            return connections
+                    .to(request.getServerId())
+                    .send(request.getCallId(), message)
+                    .orTimeout(RatisSettings.RPC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionallyCompose(
+                            failure ->
+                                    CompletableFuture.failedFuture(
+                                            failure instanceof TimeoutException
+                                                    ? new TimeoutIOException("no answer in time")
+                                                    : failure))
+                    .thenCompose(PeerLink::toReply);
+        } catch (IOException unreachable) {
+            return CompletableFuture.failedFuture(unreachable);
+        }
+    }
+
+    /** Fails if the node is not a leader that is ready. */
+    private static CompletableFuture<RaftClientReply> toReply(RaftNettyServerReplyProto message) {
+        RaftClientReply reply = ClientProtoUtils.toRaftClientReply(message.getRaftClientReply());
+        RaftException rejected =
+                reply.getNotLeaderException() != null
+                        ? reply.getNotLeaderException()
+                        : reply.getLeaderNotReadyException();
+        return rejected == null
+                ? CompletableFuture.completedFuture(reply)
+                : CompletableFuture.failedFuture(rejected);
+    }
+
     /** Closes the connection to a node that did not answer; requests on it fail. */
     void reset(RaftPeerId peer) {
-        CONNECTING.execute(() -> rpc.handleException(peer, new NoAnswer(), true));
+        CONNECTING.execute(() -> connections.resetProxy(peer));
     }
 
     private void forget(RaftPeerId peer, Throwable failure) {
         Throwable cause = Failures.unwrap(failure);
-        CONNECTING.execute(() -> rpc.handleException(peer, cause, Failures.ofConnection(cause)));
+        CONNECTING.execute(
+                () -> connections.handleException(peer, cause, Failures.ofConnection(cause)));
     }
 
     @Override
     public void close() {
-        try {
-            rpc.close();
-        } catch (IOException broken) {
-            // A connection that fails to close is gone as well.
-            log.atDebug().setCause(broken).log("connections did not close cleanly");
-        }
-    }
-
-    private static final class NoAnswer extends IOException {
-        private static final long serialVersionUID = 1;
-
-        NoAnswer() {
-            super("no answer in time");
-        }
+        connections.close();
     }
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id of this node, one of the peers'
  * @param peers who founds the group, this node included; later the group's log says who is in it
- * @param bindHost address to listen on; {@code 0.0.0.0} for all. Whoever reaches it can write to
- *     the log: the transport knows neither encryption nor identities.
+ * @param bindHost address to listen on; {@code 0.0.0.0} for all. Unless TLS is required, anyone who
+ *     reaches it can write to the log.
  * @param dataDirectory where log and snapshots are, of this node alone
  * @param clock of this machine; a leader stamps entries with it
  * @param joins the group that a new node waits to be added to, instead of founding one

@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One node of the group: its log, its copy of the state, and the way to the leader.
  *
- * <p>What the Netty transport of Ratis offers, and what this class makes of it:
+ * <p>What {@link RaftTransport} offers, and what this class makes of it:
  *
  * <ul>
  *   <li>A node that was away for longer than the others keep their log is sent the leader's
@@ -39,7 +38,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Servers cannot ask each other for a read index. {@link ReadBarrier} does without.
  *   <li>A server blocks on one request per connection, hence a connection per {@link
  *       BatchProposer}.
- *   <li>Between servers there is neither encryption nor authentication: keep the port private.
+ *   <li>Connections are encrypted and authenticated as {@link NodeTls#mode()} says.
  * </ul>
  *
  * <p>Commands submitted one after the other without waiting may be applied in another order.
@@ -78,9 +77,8 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         this.applied = parts.applied;
         this.machine = parts.machine;
         this.group = new Group(parts.server, parts.initial.getGroupId());
-        RaftProperties properties = parts.server.getProperties();
-        this.carriers = new BatchProposers(group, config.limits(), properties, config.clock());
-        PeerLink questions = link(properties);
+        this.carriers = new BatchProposers(group, config.limits(), parts.tls, config.clock());
+        PeerLink questions = link();
         this.levels = new LevelPoll(group, questions, config.release());
         this.barrier =
                 new ReadBarrier(
@@ -89,14 +87,14 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
                         new RatisVoters(group, questions, machine::tip),
                         applied,
                         config.timing().submit());
-        var rollCall = new PeerStatusPoll(group, link(properties), machine::standing);
+        var rollCall = new PeerStatusPoll(group, link(), machine::standing);
         this.removal = new Removal(group, parts.files, rollCall, config.clock(), parts.loop);
         this.handover =
                 new LeadershipTransfer(group, rollCall, machine::takeCommands, config.clock());
         this.succession =
                 new FastFailover(
                         group,
-                        new PeerStatusPoll(group, link(properties), machine::standing),
+                        new PeerStatusPoll(group, link(), machine::standing),
                         parts.deserted,
                         config.clock(),
                         config.timing().electionMax());
@@ -121,8 +119,8 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
                         parts::failed);
     }
 
-    private PeerLink link(RaftProperties properties) {
-        var link = new PeerLink(group, properties);
+    private PeerLink link() {
+        var link = new PeerLink(group, parts.tls);
         links.add(link);
         return link;
     }
@@ -145,7 +143,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         NodeParts parts = null;
         try {
             LevelMark mark = LevelMark.check(config.dataDirectory(), config.release());
-            parts = new NodeParts(config, directory, witness);
+            parts = new NodeParts(config, directory, witness, tls);
             parts.server.start();
             var node = new RaftNode(config, directory, parts);
             node.group.compare(config);

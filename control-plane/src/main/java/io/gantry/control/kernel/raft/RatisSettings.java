@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
-import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.netty.NettyConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -30,7 +29,10 @@ final class RatisSettings {
     private static final int TAKEN_BYTES = 1 << 20;
 
     private static final int SNAPSHOT_CHUNK_BYTES = 4 << 20;
-    private static final Duration RPC_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Long enough for a chunk of a snapshot to reach a slow disk; elections do not wait for it. */
+    static final Duration RPC_TIMEOUT = Duration.ofSeconds(3);
+
     private static final Duration NEWCOMER_SILENCE = Duration.ofSeconds(15);
 
     /** Entries that a newcomer may be behind when it becomes a member. */
@@ -55,9 +57,6 @@ final class RatisSettings {
         RaftConfigKeys.Rpc.setType(properties, new GatedNetty());
         NettyConfigKeys.Server.setHost(properties, config.bindHost());
         NettyConfigKeys.Server.setPort(properties, config.self().port());
-        // The bound of calls between nodes too, in spite of its name. Long enough for a chunk of a
-        // snapshot to reach a slow disk; elections do not wait for it.
-        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, time(RPC_TIMEOUT));
         // A newcomer that is sent a snapshot answers only when a chunk of it is on its disk.
         RaftServerConfigKeys.setStagingTimeout(properties, time(NEWCOMER_SILENCE));
         RaftServerConfigKeys.setStagingCatchupGap(properties, NEWCOMER_GAP);

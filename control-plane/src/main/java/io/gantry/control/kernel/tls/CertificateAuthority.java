@@ -10,6 +10,7 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -102,17 +103,31 @@ public final class CertificateAuthority {
         try (var parser = new PEMParser(new StringReader(pem.replace("\uFEFF", "")))) {
             if (parser.readObject() instanceof X509CertificateHolder certificate
                     && parser.readObject() instanceof PrivateKeyInfo key) {
-                return new CertificateAuthority(
+                var own =
                         new Issued(
                                 new JcaX509CertificateConverter().getCertificate(certificate),
                                 KeyFactory.getInstance("EC")
                                         .generatePrivate(
-                                                new PKCS8EncodedKeySpec(key.getEncoded()))));
+                                                new PKCS8EncodedKeySpec(key.getEncoded())));
+                if (!keyMatches(own)) {
+                    throw new IOException("the key does not belong to the certificate");
+                }
+                return new CertificateAuthority(own);
             }
-        } catch (GeneralSecurityException | IllegalStateException malformed) {
+        } catch (GeneralSecurityException
+                | IllegalStateException
+                | IllegalArgumentException malformed) {
             throw new IOException("invalid certificate or key", malformed);
         }
         throw new IOException("expected a certificate and a private key in PEM");
+    }
+
+    private static boolean keyMatches(Issued issued) throws GeneralSecurityException {
+        var signature = Signature.getInstance("SHA256withECDSA");
+        signature.initSign(issued.key());
+        byte[] signed = signature.sign();
+        signature.initVerify(issued.certificate().getPublicKey());
+        return signature.verify(signed);
     }
 
     public X509Certificate certificate() {

@@ -2,6 +2,7 @@ package io.gantry.control.kernel.tls;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -56,7 +57,7 @@ public record TlsFiles(Path directory) {
                             .replace("\uFEFF", "")
                             .strip()
                             .toUpperCase(Locale.ROOT));
-        } catch (IllegalArgumentException unknown) {
+        } catch (IllegalArgumentException | CharacterCodingException unknown) {
             throw new IOException(mode() + " must hold OFF, ACCEPT, PREFER or REQUIRE", unknown);
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.control.kernel.log.ApplyListener;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
+import io.gantry.control.kernel.tls.NodeTls;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +23,7 @@ class DeposedLeaderTest {
     void anAppenderThatHearsOfANewTermDoesNotWaitForTheLeaderWhoWaitsForIt() throws Exception {
         RaftConfig config = new Nodes(directory, 3, Limits.USUAL).config(1);
         try (var data = DataDirectory.open(config.dataDirectory(), 0)) {
-            var parts = new NodeParts(config, data, ApplyListener.NOBODY);
+            var parts = new NodeParts(config, data, ApplyListener.NOBODY, NodeTls.off());
             try {
                 parts.server.start();
                 RaftServer.Division division = parts.server.getDivision(Group.FOUNDED);

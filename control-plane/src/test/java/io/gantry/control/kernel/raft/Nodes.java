@@ -3,9 +3,11 @@ package io.gantry.control.kernel.raft;
 import io.gantry.common.check.Check;
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Clock;
+import io.gantry.control.kernel.log.ApplyListener;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.RaftConfig.Peer;
 import io.gantry.control.kernel.raft.RaftConfig.Timing;
+import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ final class Nodes implements AutoCloseable {
     private final Limits limits;
     private final Map<Integer, Release> releases = new ConcurrentSkipListMap<>();
     private final Map<Integer, RaftNode> running = new ConcurrentSkipListMap<>();
+    private final Map<Integer, NodeTls> identities = new ConcurrentSkipListMap<>();
     private Timing timing = Timing.LAN;
 
     Nodes(Path directory, int count, Limits limits) {
@@ -79,6 +82,12 @@ final class Nodes implements AutoCloseable {
                 releases.getOrDefault(number, Release.OWN));
     }
 
+    /** The node's TLS identity, which outlasts its restarts. */
+    NodeTls tls(int number) {
+        return identities.computeIfAbsent(
+                number, _ -> new NodeTls("n" + number, List.of("127.0.0.1"), Clock.system()));
+    }
+
     Peer peer(int number) {
         return peers.get(number - 1);
     }
@@ -113,7 +122,7 @@ final class Nodes implements AutoCloseable {
     }
 
     RaftNode start(int number, RaftConfig config) throws IOException {
-        RaftNode node = RaftNode.start(config);
+        RaftNode node = RaftNode.start(config, ApplyListener.NOBODY, tls(number));
         running.put(number, node);
         return node;
     }
