@@ -3,13 +3,20 @@ package io.gantry.control.services.ec2;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
 import io.gantry.control.services.ec2.api.Ec2Operations;
+import io.gantry.control.services.ec2.api.Ec2Permissions;
 import io.gantry.control.services.ec2.api.InstanceSource;
 import java.util.List;
 
 /** Serves EC2. */
 public record Ec2Module(NodeContext node, InstanceSource instances) implements ServiceModule {
+    @Override
+    public Permissions permissions() {
+        return Ec2Permissions.declare();
+    }
+
     @Override
     public List<Api> apis() {
         var operations =

@@ -5,6 +5,7 @@ import io.gantry.common.time.Timers;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.LogAccess;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.log.CommandLog;
@@ -14,6 +15,7 @@ import io.gantry.control.services.ecs.agent.ObservationBatcher;
 import io.gantry.control.services.ecs.agent.Sessions;
 import io.gantry.control.services.ecs.agent.Telemetry;
 import io.gantry.control.services.ecs.api.EcsApi;
+import io.gantry.control.services.ecs.api.EcsPermissions;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.EcsControllers;
@@ -75,6 +77,11 @@ public final class EcsModule implements ServiceModule {
                         new HookLoop(
                                 replica, commands, leader, settings.webhooks(), settings.hooks()),
                         new JobLoop(replica, commands, leader, node.random()));
+    }
+
+    @Override
+    public Permissions permissions() {
+        return EcsPermissions.declare();
     }
 
     @Override

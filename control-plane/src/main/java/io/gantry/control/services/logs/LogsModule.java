@@ -5,10 +5,12 @@ import io.gantry.common.wire.Violations;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
 import io.gantry.control.services.logs.api.EventIngestion;
 import io.gantry.control.services.logs.api.EventQueries;
 import io.gantry.control.services.logs.api.LogGroups;
+import io.gantry.control.services.logs.api.LogPermissions;
 import io.gantry.control.services.logs.api.LogStreams;
 import io.gantry.control.services.logs.api.LogTags;
 import io.gantry.control.services.logs.api.MetricFilters;
@@ -17,6 +19,11 @@ import java.util.List;
 
 /** Serves CloudWatch Logs. */
 public record LogsModule(NodeContext node) implements ServiceModule {
+    @Override
+    public Permissions permissions() {
+        return LogPermissions.declare();
+    }
+
     @Override
     public List<Api> apis() {
         Api api =

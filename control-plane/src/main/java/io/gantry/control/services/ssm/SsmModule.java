@@ -3,7 +3,9 @@ package io.gantry.control.services.ssm;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.services.ssm.api.ParameterPermissions;
 import io.gantry.control.services.ssm.api.ParameterReads;
 import io.gantry.control.services.ssm.api.ParameterTags;
 import io.gantry.control.services.ssm.api.ParameterWrites;
@@ -11,6 +13,11 @@ import java.util.List;
 
 /** Serves Parameter Store. */
 public record SsmModule(NodeContext node) implements ServiceModule {
+    @Override
+    public Permissions permissions() {
+        return ParameterPermissions.declare();
+    }
+
     @Override
     public List<Api> apis() {
         var operations = new Operations(node, Api.json("ssm", "AmazonSSM"));

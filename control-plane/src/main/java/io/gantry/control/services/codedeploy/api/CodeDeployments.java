@@ -13,7 +13,9 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.util.SdkAutoConstructList;
 import software.amazon.awssdk.services.codedeploy.model.BlueGreenDeploymentConfiguration;
@@ -177,12 +179,16 @@ final class CodeDeployments {
         return GetDeploymentResponse.builder().deploymentInfo(info.build()).build();
     }
 
-    private static ServiceDeployment find(ClusterState state, String id) {
+    static Optional<ServiceDeployment> lookup(ClusterState state, @Nullable String id) {
         return state.releases()
                 .deployments()
                 .values()
-                .filter(each -> id.equals(PREFIX + each.key().id()))
-                .findFirst()
+                .filter(each -> (PREFIX + each.key().id()).equals(id))
+                .findFirst();
+    }
+
+    private static ServiceDeployment find(ClusterState state, String id) {
+        return lookup(state, id)
                 .orElseThrow(
                         () ->
                                 (CodeDeployException)

@@ -29,7 +29,7 @@ final class Tags {
     private static final int MAX_TAGS = 50;
 
     /** The API's names of resource types, by the prefix of their ids. */
-    private static final Map<String, String> TYPE_NAMES =
+    static final Map<String, String> TYPE_NAMES =
             Map.ofEntries(
                     Map.entry("vpc", "vpc"),
                     Map.entry("subnet", "subnet"),
@@ -146,7 +146,7 @@ final class Tags {
         return type;
     }
 
-    private static String prefixOf(String id) {
+    static String prefixOf(String id) {
         return id.substring(0, Math.max(0, id.indexOf('-')));
     }
 

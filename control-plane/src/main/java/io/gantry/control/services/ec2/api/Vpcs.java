@@ -265,7 +265,7 @@ final class Vpcs {
                 "The association ID '" + request.associationId() + "' does not exist");
     }
 
-    private static String associationId(String vpcId, String cidr) {
+    static String associationId(String vpcId, String cidr) {
         return Ec2Ids.derive("vpc-cidr-assoc", cidr + vpcId);
     }
 

@@ -100,7 +100,7 @@ final class ResourceTags {
     }
 
     /** The resource that a full name means; null if its id is one that nothing here has. */
-    private static @Nullable Taggable resource(ClusterState state, String given) {
+    static @Nullable Taggable resource(ClusterState state, String given) {
         Arn arn = Arn.parse(given);
         if (arn == null || !arn.service().equals("ecs")) {
             throw malformed();

@@ -51,7 +51,10 @@ final class LogRequests {
 
     /** The name in a group's name or ARN. An ARN of another account or region finds nothing. */
     static String groupName(RequestContext context, String identifier) {
-        String prefix = context.arn("logs", "log-group:");
+        return groupName(context.arn("logs", "log-group:"), identifier);
+    }
+
+    static String groupName(String prefix, String identifier) {
         return identifier.startsWith(prefix)
                 ? identifier.substring(prefix.length()).replaceFirst(":\\*$", "")
                 : identifier;

@@ -8,8 +8,10 @@ import io.gantry.control.aws.EncryptedResources;
 import io.gantry.control.aws.ForeignAccounts;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.secretsmanager.core.StoredSecret;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
@@ -61,15 +63,24 @@ record Secrets(RequestContext context, State state) {
     }
 
     @Nullable Resource<StoredSecret> find(String secretId, boolean resolveForeign) {
+        return find(
+                state,
+                context.region(),
+                secretId,
+                account -> resolveForeign && ForeignAccounts.isForeign(context, account));
+    }
+
+    static @Nullable Resource<StoredSecret> find(
+            State state, AccountRegion region, String secretId, Predicate<String> isForeign) {
         Arn arn = Arn.parse(secretId);
         if (arn == null) {
             return SECRETS.find(state, secretId);
         }
-        boolean foreign = resolveForeign && ForeignAccounts.isForeign(context, arn.account());
+        boolean foreign = isForeign.test(arn.account());
         if (!arn.service().equals("secretsmanager")
                 || !arn.resource().startsWith(RESOURCE)
-                || !arn.region().equals(context.region().region())
-                || !(foreign || arn.account().equals(context.region().account()))) {
+                || !arn.region().equals(region.region())
+                || !(foreign || arn.account().equals(region.account()))) {
             return null;
         }
         String name = arn.resource().substring(RESOURCE.length());

@@ -2,7 +2,9 @@ package io.gantry.control.services.ecs.api.task;
 
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Caller;
+import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.services.ecs.api.EcsPermissions;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.task.CommandSessions.Ticket;
 import java.util.List;
@@ -33,6 +35,20 @@ public final class SessionApi implements ServiceModule {
                                 ExecuteCommandRequest.class,
                                 new ExecuteCommand(context, sessions)::execute);
         return List.of(ecs, sessions());
+    }
+
+    @Override
+    public Permissions permissions() {
+        return new Permissions()
+                .all(ExecuteCommandRequest.class, EcsPermissions::execute)
+                .one(
+                        ResumeSessionRequest.class,
+                        (scope, request) ->
+                                scope.on(scope.arn("ssm", "session/" + request.sessionId())))
+                .one(
+                        TerminateSessionRequest.class,
+                        (scope, request) ->
+                                scope.on(scope.arn("ssm", "session/" + request.sessionId())));
     }
 
     /** The operations of Systems Manager. */

@@ -1,0 +1,88 @@
+package io.gantry.control.services.secretsmanager.api;
+
+import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.Permissions.Scope;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.policy.Permission;
+import java.util.List;
+import java.util.Map;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.secretsmanager.model.CreateSecretRequest;
+import software.amazon.awssdk.services.secretsmanager.model.DeleteSecretRequest;
+import software.amazon.awssdk.services.secretsmanager.model.DescribeSecretRequest;
+import software.amazon.awssdk.services.secretsmanager.model.GetRandomPasswordRequest;
+import software.amazon.awssdk.services.secretsmanager.model.GetResourcePolicyRequest;
+import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueRequest;
+import software.amazon.awssdk.services.secretsmanager.model.ListSecretVersionIdsRequest;
+import software.amazon.awssdk.services.secretsmanager.model.ListSecretsRequest;
+import software.amazon.awssdk.services.secretsmanager.model.PutSecretValueRequest;
+import software.amazon.awssdk.services.secretsmanager.model.RestoreSecretRequest;
+import software.amazon.awssdk.services.secretsmanager.model.TagResourceRequest;
+import software.amazon.awssdk.services.secretsmanager.model.UntagResourceRequest;
+import software.amazon.awssdk.services.secretsmanager.model.UpdateSecretRequest;
+import software.amazon.awssdk.services.secretsmanager.model.UpdateSecretVersionStageRequest;
+
+/** Declares the actions and resources of Secrets Manager. */
+public final class SecretPermissions {
+    private SecretPermissions() {}
+
+    public static Permissions declare() {
+        var all =
+                new Permissions()
+                        .withoutResource(ListSecretsRequest.class, GetRandomPasswordRequest.class)
+                        .all(
+                                CreateSecretRequest.class,
+                                (scope, request) ->
+                                        RequestMembers.creating(
+                                                request,
+                                                scope.on(
+                                                                unsuffixed(
+                                                                        scope,
+                                                                        RequestMembers.text(
+                                                                                request, "Name")))
+                                                        .with(
+                                                                "secretsmanager:Name",
+                                                                request.name()),
+                                                "secretsmanager:TagResource"));
+        List.<Class<? extends SdkPojo>>of(
+                        GetSecretValueRequest.class,
+                        DescribeSecretRequest.class,
+                        ListSecretVersionIdsRequest.class,
+                        GetResourcePolicyRequest.class,
+                        PutSecretValueRequest.class,
+                        UpdateSecretRequest.class,
+                        UpdateSecretVersionStageRequest.class,
+                        DeleteSecretRequest.class,
+                        RestoreSecretRequest.class,
+                        TagResourceRequest.class,
+                        UntagResourceRequest.class)
+                .forEach(type -> all.one(type, SecretPermissions::secret));
+        return all;
+    }
+
+    /** The ARN of a secret that does not exist, with a placeholder for its random suffix. */
+    private static String unsuffixed(Scope scope, String name) {
+        return scope.arn(
+                "secretsmanager", "secret:" + name + '-' + "X".repeat(Secrets.SUFFIX_LENGTH));
+    }
+
+    private static Permission secret(Scope scope, SdkPojo request) {
+        String id = RequestMembers.text(request, "SecretId");
+        var row =
+                Secrets.find(
+                        scope.state(),
+                        scope.region(),
+                        id,
+                        account -> !account.equals(scope.region().account()));
+        Permission permission =
+                row != null
+                        ? scope.on(row.model().arn()).withResourceTags(row.tags())
+                        : scope.on(id.startsWith("arn:") ? id : unsuffixed(scope, id));
+        return RequestMembers.withTagsOf(request, permission)
+                .with("secretsmanager:SecretId", id)
+                .with(
+                        Map.of(
+                                "secretsmanager:VersionStage",
+                                RequestMembers.texts(request, "VersionStage")));
+    }
+}
