@@ -1,5 +1,8 @@
 package io.gantry.control;
 
+import io.gantry.common.wire.Authorization;
+import io.gantry.common.wire.AssumedRole;
+import io.gantry.control.aws.Permissions;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.ServiceModule;
@@ -49,6 +52,32 @@ public final class Modules implements Schema.Source {
                 new SsmModule(node),
                 new SecretsManagerModule(node),
                 new LogsModule(node));
+    }
+
+    /** The kinds of principal other than accounts themselves. */
+    public static List<PrincipalSource> principals() {
+        return List.of(
+                new IamPrincipals(),
+                new TaskPrincipals());
+    }
+
+    /** The permissions that the operations of all modules need. */
+    public static Permissions permissions(List<ServiceModule> modules) {
+        var all = new Permissions();
+        modules.forEach(module -> all.include(module.permissions()));
+        return all;
+    }
+
+    /** Authorizes the operations of all modules. */
+    public static Authorization authorization(NodeContext node, List<ServiceModule> modules) {
+        Permissions permissions = permissions(modules);
+        Authorization declared = new Authorizer(node.replica(), node.clock(), principals()).forOperations(permissions);
+        var tasks = new TaskRoleRules(node.replica());
+        return (caller, service, operation, request) -> {
+            AssumedRole role = caller.identity().role();
+            boolean undeclared = role != null && role.session() == null && !permissions.declares(request.getClass());
+            (undeclared ? tasks : declared).check(caller, service, operation, request);
+        };
     }
 
     /** The operations of all modules, one API for each signing name. */

@@ -1,5 +1,8 @@
 package io.gantry.control;
 
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.SigV4;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.time.VirtualTime;
 import io.gantry.common.time.Waiting;
@@ -95,8 +98,17 @@ public final class TestNode {
                         new NodeLogic.Choices(() -> identity, Policy.DEFAULT, ecs));
         dispatcher =
                 new Dispatcher(
-                        Authentication.none(), Modules.apis(logic.modules()), (_, _, _, _) -> {});
+                        unverified(new Callers(log, time, Modules.principals())), Modules.authorization(context, logic.modules()), Modules.apis(logic.modules()), (_, _, _, _) -> {});
         time.advance(Duration.ofMillis(1));
+    }
+
+    /** Ignores signatures. A key that exists acts as its owner, any other as an account. */
+    private Authentication unverified(Callers keys) {
+        return request -> {
+            Identity claimed = Authentication.none().authenticate(request);
+            SigV4.Key key = log.state().realm() == null ? null : keys.find(claimed.accessKey(), request.header("x-amz-security-token"));
+            return key == null ? claimed : new Identity(claimed.accessKey(), claimed.region(), claimed.service(), key.role(), key.owner());
+        };
     }
 
     private record FixedEndpoints() implements Endpoints {
@@ -119,11 +131,16 @@ public final class TestNode {
     /** A client of any account and region. It does not retry. */
     public <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(
             B builder, String region, String account) {
+        return client(builder, region, AwsBasicCredentials.create(account, "secret"));
+    }
+
+    /** A client with the key of a user or of a role's session. It does not retry. */
+    public <B extends AwsSyncClientBuilder<B, C> & AwsClientBuilder<B, C>, C> C client(
+            B builder, String region, AwsCredentials credentials) {
         return builder.region(Region.of(region))
                 .endpointOverride(URI.create("http://localhost"))
                 .credentialsProvider(
-                        StaticCredentialsProvider.create(
-                                AwsBasicCredentials.create(account, "secret")))
+                        StaticCredentialsProvider.create(credentials))
                 .overrideConfiguration(o -> o.retryStrategy(AwsRetryStrategy.doNotRetry()))
                 .httpClient(new MemoryHttpClient(dispatcher))
                 .build();

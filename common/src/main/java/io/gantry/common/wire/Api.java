@@ -154,7 +154,7 @@ public final class Api {
             Consumer<SdkPojo> entrance) {
         Q request = operation.request().cast(input.apply(Structure.of(operation.request())));
         entrance.accept(request);
-        authorization.check(caller.identity(), signingName, operation.name(), request);
+        authorization.check(caller, signingName, operation.name(), request);
         if (!unvalidated.contains(operation.request())) {
             List<Violation> found = Violations.of(request);
             if (!found.isEmpty()) {

@@ -1,20 +1,32 @@
 package io.gantry.common.wire;
 
 import io.gantry.common.model.Arn;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Who a task is when it uses the temporary keys of its role.
+ * The holder of a role's temporary keys: a task, or a session that STS created.
  *
  * @param roleArn the full name of the role
- * @param taskArn the full name of the task, whose id is the name of the session
+ * @param taskArn the full name of the task, whose id is the name of the session; empty for STS
  * @param application whether the keys are the task's own, as opposed to those of the agent that
  *     prepares the task
+ * @param session null for a task
  */
-public record AssumedRole(String roleArn, String taskArn, boolean application) {
+public record AssumedRole(String roleArn, String taskArn, boolean application, @Nullable RoleSession session) {
 
-    /** The last part of the task's name. */
+    /** A task. */
+    public AssumedRole(String roleArn, String taskArn, boolean application) {
+        this(roleArn, taskArn, application, null);
+    }
+
+    /** A session that STS created. */
+    public AssumedRole(String roleArn, RoleSession session) {
+        this(roleArn, "", true, session);
+    }
+
+    /** The name given to STS, or the task's id. */
     public String sessionName() {
-        return taskArn.substring(taskArn.lastIndexOf('/') + 1);
+        return session != null ? session.name() : taskArn.substring(taskArn.lastIndexOf('/') + 1);
     }
 
     /** The account of the role; empty if its name is malformed. */
@@ -28,16 +40,5 @@ public record AssumedRole(String roleArn, String taskArn, boolean application) {
         String role = roleArn.substring(roleArn.lastIndexOf('/') + 1);
         return new Arn("sts", "", account(), "assumed-role/" + role + '/' + sessionName())
                 .toString();
-    }
-
-    /**
-     * That the role may not do something, in AWS's words.
-     *
-     * @param action such as {@code ecs:RunTask}
-     * @param resource a full name, or * for all
-     */
-    public String denial(String action, String resource) {
-        return "User: %s is not authorized to perform: %s on resource: %s because no identity-based policy allows the %s action"
-                .formatted(arn(), action, resource, action);
     }
 }

@@ -16,5 +16,5 @@ public interface Authorization {
      * @param operation as the SDK spells it
      * @param request as the client sent it; not checked against its model yet
      */
-    void check(Identity identity, String service, String operation, SdkPojo request);
+    void check(Caller caller, String service, String operation, SdkPojo request);
 }

@@ -67,8 +67,8 @@ record Claim(
                 : new Identity(found.accessKey, found.scope.region(), found.scope.service());
     }
 
-    Identity identity(@Nullable AssumedRole role) {
-        return new Identity(accessKey, scope.region(), scope.service(), role);
+    Identity identity(SigV4.Key key) {
+        return new Identity(accessKey, scope.region(), scope.service(), key.role(), key.owner());
     }
 
     private static Claim inHeader(HttpRequest request, String authorization) {

@@ -181,7 +181,7 @@ public final class Dispatcher {
                                 + api.signingName()
                                 + "'.");
             }
-            var caller = new Caller(identity, request.headers());
+            var caller = Caller.of(identity, request);
             String name = operation.name();
             return api.run(
                     operation,

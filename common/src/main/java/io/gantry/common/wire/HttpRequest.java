@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param headers gives the value of a header by its lower-case name, several joined by commas
  * @param body as received, still compressed
  * @param remote address of the machine that sent it, without a port; empty if nobody knows
+ * @param secure whether it came over TLS
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by nobody, and too large to copy
 public record HttpRequest(
@@ -19,7 +20,12 @@ public record HttpRequest(
         @Nullable String query,
         Function<String, @Nullable String> headers,
         byte[] body,
-        String remote) {
+        String remote, boolean secure) {
+
+    /** One that came over plain HTTP. */
+    public HttpRequest(String method, String path, @Nullable String query, Function<String, @Nullable String> headers, byte[] body, String remote) {
+        this(method, path, query, headers, body, remote, false);
+    }
 
     /** A pseudo-header that the server sets to {@code http} or {@code https}; no client can. */
     public static final String SCHEME = ":scheme";

@@ -84,9 +84,15 @@ public final class SigV4 implements Authentication {
     /**
      * A key that requests are signed with.
      *
-     * @param role whose it is; null for a key of the account itself
+     * @param role set for a temporary key
+     * @param owner set for a long-term key other than the root key
      */
-    public record Key(String secret, @Nullable AssumedRole role) {
+    public record Key(String secret, @Nullable AssumedRole role, @Nullable KeyOwner owner) {
+
+        /** The root key, or a key of a role. */
+        public Key(String secret, @Nullable AssumedRole role) {
+            this(secret, role, null);
+        }
 
         /** Without the secret: records end up in logs. */
         @Override
@@ -119,7 +125,7 @@ public final class SigV4 implements Authentication {
         if (cached == null) {
             remember(name, key);
         }
-        return claim.identity(found.role());
+        return claim.identity(found);
     }
 
     @Override

@@ -34,6 +34,8 @@ public final class Permissions {
         }
     }
 
+    private static final BiFunction<Scope, SdkPojo, List<Permission>> BY_HANDLER = (_, _) -> List.of();
+
     private final Map<Class<?>, BiFunction<Scope, SdkPojo, List<Permission>>> byRequest =
             new HashMap<>();
 
@@ -62,6 +64,15 @@ public final class Permissions {
         return this;
     }
 
+    /** Declares operations that need no permission, or whose handlers ask the authorizer themselves. */
+    @SafeVarargs
+    public final Permissions authorizedByHandler(Class<? extends SdkPojo>... types) {
+        for (Class<? extends SdkPojo> type : types) {
+            Check.that(byRequest.put(type, BY_HANDLER) == null, type);
+        }
+        return this;
+    }
+
     /** Adds the declarations of another module. */
     public Permissions include(Permissions other) {
         other.byRequest.forEach(
@@ -71,6 +82,10 @@ public final class Permissions {
 
     public boolean declares(Class<?> type) {
         return byRequest.containsKey(type);
+    }
+
+    public boolean isAuthorizedByHandler(Class<?> type) {
+        return BY_HANDLER.equals(byRequest.get(type));
     }
 
     /** What a request needs; null if its operation is undeclared. Never empty. */

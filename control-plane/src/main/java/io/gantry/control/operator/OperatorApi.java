@@ -1,7 +1,8 @@
 package io.gantry.control.operator;
 
 import io.gantry.common.check.Check;
-import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.Caller;
+import java.util.function.BiConsumer;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
@@ -22,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Answers operators' calls, for keys of the installation only: not for those of task roles. */
+/** Answers operators' calls. */
 public final class OperatorApi {
     private static final Logger log = LoggerFactory.getLogger(OperatorApi.class);
     private static final String PREFIX = "/gantry/";
@@ -36,6 +37,7 @@ public final class OperatorApi {
     private final Map<String, OperatorCall> calls;
     private final Map<String, OperatorDownload> downloads;
     private final Observer observer;
+    private final BiConsumer<Caller, String> authorization;
 
     /** Learns of every call that was answered. */
     @FunctionalInterface
@@ -64,7 +66,7 @@ public final class OperatorApi {
             Authentication authentication,
             Map<String, OperatorCall> calls,
             Map<String, OperatorDownload> downloads) {
-        this(authentication, calls, downloads, (_, _, _, _) -> {});
+        this(authentication, calls, downloads, (_, _, _, _) -> {}, (_, _) -> {});
     }
 
     /**
@@ -72,12 +74,14 @@ public final class OperatorApi {
      *
      * @param calls by name, such as {@code transfer-leadership}
      * @param downloads by name, such as {@code snapshot}
+     * @param authorization throws a {@link WireException} unless a caller may make the named call
      */
     public OperatorApi(
             Authentication authentication,
             Map<String, OperatorCall> calls,
             Map<String, OperatorDownload> downloads,
-            Observer observer) {
+            Observer observer, BiConsumer<Caller, String> authorization) {
+        this.authorization = authorization;
         this.authentication = authentication;
         this.observer = observer;
         this.calls = Map.copyOf(calls);
@@ -174,7 +178,7 @@ public final class OperatorApi {
         try {
             Identity identity = authentication.authenticate(request);
             asker.set(identity);
-            authorize(identity);
+            authorization.accept(Caller.of(identity, request), name(request));
             return whenAllowed.apply(identity);
         } catch (OperatorRefused refused) {
             return refusal(refused);
@@ -187,13 +191,6 @@ public final class OperatorApi {
         } catch (RuntimeException | AssertionError failure) {
             log.atError().setCause(failure).addKeyValue("path", request.path()).log("call failed");
             return error(500, "ServerException", "An internal error occurred.");
-        }
-    }
-
-    private static void authorize(Identity identity) {
-        AssumedRole role = identity.role();
-        if (role != null) {
-            throw OperatorRefused.denied(role.denial("gantry:Operate", "*"));
         }
     }
 

@@ -52,7 +52,7 @@ class KeyCallsTest {
     void aKeyIsGoodAsSoonAsItIsMadeAndUntilItIsDeleted() {
         JsonNode made = call("create-key", "account", OTHER);
         String id = made.path("id").asString();
-        var callers = new Callers(log, time);
+        var callers = new Callers(log, time, List.of());
         assertThat(callers.find(id, null)).extracting("secret").isEqualTo(secret(made));
         assertThat(namespace(id, "eu-west-1")).isEqualTo(new AccountRegion("eu-west-1", OTHER));
         call("delete-key", "id", id);
@@ -94,7 +94,7 @@ class KeyCallsTest {
                         calls.byName(),
                         Map.of(),
                         (_, _, _, reply) ->
-                                observed.append(new String(reply.body(), StandardCharsets.UTF_8)));
+                                observed.append(new String(reply.body(), StandardCharsets.UTF_8)), (_, _) -> {});
         var request = new HttpRequest("POST", "/gantry/create-key", null, _ -> null, new byte[0]);
         JsonNode key = JsonMapper.shared().readTree(api.reply(request).body());
         assertThat(secret(key)).hasSize(40);

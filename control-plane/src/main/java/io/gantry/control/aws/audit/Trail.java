@@ -3,6 +3,7 @@ package io.gantry.control.aws.audit;
 import io.gantry.common.model.Arn;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.KeyOwner;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -58,6 +59,14 @@ final class Trail {
             Identity who, String account, @Nullable InstallationIdentity realm) {
         ObjectNode identity = JSON.createObjectNode();
         AssumedRole role = who.role();
+        KeyOwner owner = who.owner();
+        if (owner != null) {
+            identity.put("type", owner.type());
+            identity.put("principalId", owner.id());
+            identity.put("arn", owner.arn());
+            identity.put("accountId", owner.account());
+            return identity.put("accessKeyId", who.accessKey());
+        }
         if (role == null) {
             identity.put("type", "Root");
             identity.put("principalId", account);

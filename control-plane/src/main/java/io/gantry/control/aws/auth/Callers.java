@@ -16,6 +16,10 @@ import io.gantry.control.kernel.state.AccountKeys;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
+import io.gantry.common.wire.KeyOwner;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +28,17 @@ import software.amazon.awssdk.services.ecs.model.ServerException;
 /** All keys that requests are signed with, and what region and account they select. */
 public final class Callers implements SigV4.Keys {
     private static final long PATIENCE_MILLIS = 2_000;
+    private static final int MAX_CACHED_TOKENS = 10_000;
+
+    private record TokenName(InstallationIdentity issuer, String id, String token) {}
 
     private final Replica replica;
     private final Clock clock;
+    private final List<PrincipalSource> sources;
+    private final Map<TokenName, RoleKeys.Verified> tokens = new ConcurrentHashMap<>();
 
-    public Callers(Replica replica, Clock clock) {
+    public Callers(Replica replica, Clock clock, List<PrincipalSource> sources) {
+        this.sources = sources;
         this.replica = replica;
         this.clock = clock;
     }
@@ -41,12 +51,17 @@ public final class Callers implements SigV4.Keys {
         if (known != null || token != null || !Thread.currentThread().isVirtual()) {
             return known;
         }
+        return find(currentState(replica, "this node may not know all keys"), id, null);
+    }
+
+    /** The state after a read barrier; without a quorum, throws an error that clients retry. */
+    static State currentState(Replica replica, String detail) {
         try {
             replica.catchUp().orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS).join();
         } catch (CompletionException noQuorum) {
-            throw unavailable("this node may not know all keys");
+            throw unavailable(detail);
         }
-        return find(replica.state(), id, null);
+        return replica.state();
     }
 
     private SigV4.@Nullable Key find(State state, String id, @Nullable String token) {
@@ -58,10 +73,33 @@ public final class Callers implements SigV4.Keys {
         if (realm.rootKey().id().equals(id)) {
             return new SigV4.Key(realm.rootKey().secret(), null);
         }
+        if (token != null && id.startsWith(RoleKeys.PREFIX)) {
+            return findTemporary(new TokenName(realm, id, token));
+        }
+        for (PrincipalSource source : sources) {
+            SigV4.Key key = source.findKey(state, id);
+            if (key != null) {
+                return key;
+            }
+        }
         AccountKey made = state.get(AccountKeys.TABLE).get(id);
-        return made != null
-                ? new SigV4.Key(made.key().secret(), null)
-                : RoleKeys.of(realm).find(id, token, clock.now());
+        return made == null ? null : new SigV4.Key(made.key().secret(), null, KeyOwner.root(made.account()));
+    }
+
+    /** Verifying a token costs more than a short read, so valid ones are cached. */
+    private SigV4.@Nullable Key findTemporary(TokenName name) {
+        RoleKeys.Verified verified = tokens.get(name);
+        if (verified == null) {
+            verified = RoleKeys.of(name.issuer()).verify(name.id(), name.token());
+            if (verified == null) {
+                return null;
+            }
+            if (tokens.size() >= MAX_CACHED_TOKENS) {
+                tokens.clear();
+            }
+            tokens.put(name, verified);
+        }
+        return verified.at(clock.now());
     }
 
     private static ServerException unavailable(String detail) {
@@ -102,9 +140,12 @@ public final class Callers implements SigV4.Keys {
 
     private static String account(State state, AccountRegion home, Identity caller) {
         AssumedRole role = caller.role();
-        Arn task = role == null ? null : Arn.parse(role.taskArn());
-        if (task != null) {
-            return task.account();
+        if (role != null) {
+            Arn task = Arn.parse(role.taskArn());
+            return task == null ? role.account() : task.account();
+        }
+        if (caller.owner() != null) {
+            return caller.owner().account();
         }
         AccountKey made = state.get(AccountKeys.TABLE).get(caller.accessKey());
         if (made != null) {

@@ -1,5 +1,7 @@
 package io.gantry.control.aws.auth;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.gantry.common.wire.RoleSession;
 import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.SigV4;
@@ -57,19 +59,34 @@ public final class RoleKeys {
      * @param expires seconds since the epoch
      */
     private record Claims(
-            String role, String task, boolean application, long issued, long expires) {}
+            String role, String task, boolean application, long issued, long expires, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RoleSession session) {}
+
+    /** The key that a valid token stands for. */
+    record Verified(SigV4.Key key, long expiresSeconds) {
+        SigV4.Key at(Instant now) {
+            if (now.getEpochSecond() >= expiresSeconds) {
+                throw WireException.expiredToken();
+            }
+            return key;
+        }
+    }
 
     /** Keys for a role, good from {@code now} for {@link #LIFETIME}. */
     public RoleCredentials issue(AssumedRole role, Instant now) {
+        return issue(role, now, LIFETIME);
+    }
+
+    /** Keys for a role that are valid for a given time. */
+    public RoleCredentials issue(AssumedRole role, Instant now, Duration lifetime) {
         Instant issued = now.truncatedTo(ChronoUnit.SECONDS);
-        Instant expires = issued.plus(LIFETIME);
+        Instant expires = issued.plus(lifetime);
         var claims =
                 new Claims(
                         role.roleArn(),
                         role.taskArn(),
                         role.application(),
                         issued.getEpochSecond(),
-                        expires.getEpochSecond());
+                        expires.getEpochSecond(), role.session());
         byte[] text = JSON.writeValueAsBytes(claims);
         byte[] token =
                 ByteBuffer.allocate(CODE_BYTES + text.length)
@@ -105,7 +122,13 @@ public final class RoleKeys {
      * @throws WireException if both are good, but too old
      */
     public SigV4.@Nullable Key find(String accessKeyId, @Nullable String token, Instant now) {
-        byte[] text = token == null ? null : verified(token);
+        Verified found = token == null ? null : verify(accessKeyId, token);
+        return found == null ? null : found.at(now);
+    }
+
+    /** As {@link #find}, without checking the expiry. */
+    @Nullable Verified verify(String accessKeyId, String token) {
+        byte[] text = verified(token);
         if (text == null || !keyId(text).equals(accessKeyId)) {
             return null;
         }
@@ -115,11 +138,8 @@ public final class RoleKeys {
         } catch (JacksonException otherVersion) {
             return null;
         }
-        if (now.getEpochSecond() >= claims.expires()) {
-            throw WireException.expiredToken();
-        }
-        return new SigV4.Key(
-                secret(text), new AssumedRole(claims.role(), claims.task(), claims.application()));
+        var role = new AssumedRole(claims.role(), claims.task(), claims.application(), claims.session());
+        return new Verified(new SigV4.Key(secret(text), role), claims.expires());
     }
 
     /** What a token says; null if it was not made here. */

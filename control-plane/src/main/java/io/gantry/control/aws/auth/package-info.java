@@ -1,7 +1,5 @@
 /**
- * The temporary keys of the roles that tasks have. They are derived from the installation's root
- * secret and carry all that is known of them in their session token, so any node can make and check
- * them and none remembers any. Start with {@link io.gantry.control.aws.auth.RoleKeys}.
+ * Authentication and authorization. {@code Callers} finds the key of a request, and {@code Authorizer} decides by the policies of its principal. The temporary keys of roles carry their claims in the session token, so no node stores them.
  */
 @NullMarked
 package io.gantry.control.aws.auth;

@@ -3,6 +3,8 @@ package io.gantry.control.services.ecs.agent;
 import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.wire.Authentication;
+import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.services.ecs.agent.CommandChannels.Channel;
@@ -26,17 +28,17 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
 
     public AcsEndpoint(
             Vertx vertx,
-            Authentication authentication,
+            Authentication authentication, Authorizer authorizer,
             ExecutorService virtualThreads,
             CommandChannels channels) {
-        this.sockets = new AgentSockets(vertx, authentication, virtualThreads);
+        this.sockets = new AgentSockets(vertx, authentication, authorizer, virtualThreads);
         this.channels = channels;
         this.vertx = vertx;
     }
 
     @Override
     public void open(HttpServerRequest request) {
-        sockets.open(request, this::connect, this::opened, channels::abandoned);
+        sockets.open(request, InstancePermissions.POLL, "containerInstanceArn", this::connect, this::opened, channels::abandoned);
     }
 
     private Connected connect(HttpServerRequest request, Identity signer) {

@@ -1,7 +1,10 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.Caller;
+import io.gantry.common.wire.HttpRequest;
+import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
@@ -34,11 +37,13 @@ final class AgentSockets {
     private static final Logger log = LoggerFactory.getLogger(AgentSockets.class);
 
     private final Vertx vertx;
+    private final Authorizer authorizer;
     private final Authentication authentication;
     private final ExecutorService virtualThreads;
 
-    AgentSockets(Vertx vertx, Authentication authentication, ExecutorService virtualThreads) {
+    AgentSockets(Vertx vertx, Authentication authentication, Authorizer authorizer, ExecutorService virtualThreads) {
         this.vertx = vertx;
+        this.authorizer = authorizer;
         this.authentication = authentication;
         this.virtualThreads = virtualThreads;
     }
@@ -49,12 +54,14 @@ final class AgentSockets {
     }
 
     /**
-     * Authenticates, prepares and upgrades a paused request, in this order.
+     * Authenticates, authorizes, prepares and upgrades a paused request, in this order.
      *
+     * @param action what the agent must be allowed on its container instance
+     * @param parameter the query parameter that names the container instance
      * @param abandoned called instead of {@code opened} if the agent leaves in the meantime
      */
     <T> void open(
-            HttpServerRequest request,
+            HttpServerRequest request, String action, String parameter,
             Preparation<T> preparation,
             BiConsumer<T, ServerWebSocket> opened,
             Consumer<T> abandoned) {
@@ -62,8 +69,9 @@ final class AgentSockets {
         Runnable work =
                 () -> {
                     try {
-                        Identity agent = authentication.authenticate(HttpServer.received(request));
-                        refuseTasks(agent);
+                        HttpRequest received = HttpServer.received(request);
+                        Identity agent = authentication.authenticate(received);
+                        authorizer.require(Caller.of(agent, received), scope -> InstancePermissions.of(scope, action, named(request.getParam(parameter))));
                         T prepared = preparation.prepare(request, agent);
                         context.runOnContext(go -> upgrade(request, prepared, opened, abandoned));
                     } catch (RuntimeException | AssertionError problem) {
@@ -75,14 +83,6 @@ final class AgentSockets {
             virtualThreads.execute(work);
         } catch (RejectedExecutionException closing) {
             refuse(request, new UpgradeRefused(503, "ServerException", "The node is closing."));
-        }
-    }
-
-    /** The keys of a task's role are not an agent's. */
-    private static void refuseTasks(Identity identity) {
-        AssumedRole role = identity.role();
-        if (role != null) {
-            throw new UpgradeRefused(403, "AccessDeniedException", role.denial("ecs:Poll", "*"));
         }
     }
 
@@ -165,12 +165,16 @@ final class AgentSockets {
 
     /** The worker that an ARN or an id names. */
     static WorkerId worker(String name) {
-        WorkerId worker = WorkerId.find(name.substring(name.lastIndexOf('/') + 1));
+        WorkerId worker = named(name);
         if (worker == null) {
             throw new UpgradeRefused(
                     400, "InvalidInstanceException", name + " is not a container instance.");
         }
         return worker;
+    }
+
+    private static @Nullable WorkerId named(@Nullable String name) {
+        return name == null ? null : WorkerId.find(name.substring(name.lastIndexOf('/') + 1));
     }
 
     static @Nullable String parameter(HttpServerRequest request, String name) {

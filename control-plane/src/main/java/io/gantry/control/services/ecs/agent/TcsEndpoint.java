@@ -6,6 +6,8 @@ import io.gantry.common.acs.TcsFrame;
 import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.acs.TcsMessage.HeartbeatMessage;
 import io.gantry.common.wire.Authentication;
+import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
@@ -38,12 +40,12 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
 
     public TcsEndpoint(
             Vertx vertx,
-            Authentication authentication,
+            Authentication authentication, Authorizer authorizer,
             ExecutorService virtualThreads,
             Replica replica,
             Telemetry telemetry) {
         this.vertx = vertx;
-        this.sockets = new AgentSockets(vertx, authentication, virtualThreads);
+        this.sockets = new AgentSockets(vertx, authentication, authorizer, virtualThreads);
         this.authentication = authentication;
         this.replica = replica;
         this.telemetry = telemetry;
@@ -54,7 +56,7 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
     @Override
     public void open(HttpServerRequest request) {
         sockets.open(
-                request,
+                request, InstancePermissions.START_TELEMETRY, "containerInstance",
                 (upgrade, agent) ->
                         new Opened(reporter(upgrade, agent), HttpServer.received(upgrade)),
                 this::opened,

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api;
 
+import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Authorization;
 import io.gantry.common.wire.Identity;
@@ -53,7 +54,8 @@ public final class TaskRoleRules implements Authorization {
     }
 
     @Override
-    public void check(Identity identity, String service, String operation, SdkPojo request) {
+    public void check(Caller caller, String service, String operation, SdkPojo request) {
+ Identity identity = caller.identity();
         AssumedRole role = identity.role();
         if (role == null || service.equals("sts") || isOwnProtection(role, request)) {
             return;
@@ -63,7 +65,7 @@ public final class TaskRoleRules implements Authorization {
         }
         String resource = resource(identity, request);
         throw AccessDeniedException.builder()
-                .message(role.denial(service + ':' + operation, resource))
+                .message("User: %1$s is not authorized to perform: %2$s on resource: %3$s because no identity-based policy allows the %2$s action".formatted(role.arn(), service + ':' + operation, resource))
                 .build();
     }
 

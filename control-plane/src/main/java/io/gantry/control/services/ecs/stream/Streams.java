@@ -3,6 +3,9 @@ package io.gantry.control.services.ecs.stream;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.Caller;
+import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.log.Replica;
@@ -43,13 +46,16 @@ public final class Streams implements AutoCloseable {
 
     private final Vertx vertx;
     private final Upgrades upgrades;
+    private final Authorizer authorizer;
     private final Replica replica;
     private final Messenger messenger;
     private final Settings settings;
     private final RandomGenerator random = new SecureRandom();
-    private final Map<String, CompletableFuture<Peer>> awaited = new ConcurrentHashMap<>();
+    private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
     private final Set<Carried> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
+
+    private record Awaited(WorkerId worker, CompletableFuture<Peer> socket) {}
 
     /**
      * What can be set.
@@ -71,13 +77,14 @@ public final class Streams implements AutoCloseable {
 
     public Streams(
             Vertx vertx,
-            Authentication authentication,
+            Authentication authentication, Authorizer authorizer,
             ExecutorService virtualThreads,
             Replica replica,
             Messenger messenger,
             Settings settings) {
         this.vertx = vertx;
         this.upgrades = new Upgrades(vertx, authentication, virtualThreads);
+        this.authorizer = authorizer;
         this.replica = replica;
         this.messenger = messenger;
         this.settings = settings;
@@ -97,7 +104,7 @@ public final class Streams implements AutoCloseable {
     private void fromClient(Kind kind, HttpServerRequest request) {
         upgrades.open(
                 request,
-                identity -> call(StreamAsk.of(kind, parameters(request.params())), identity),
+                caller -> authorizeAndCall(StreamAsk.of(kind, parameters(request.params())), caller),
                 this::splice,
                 worker -> worker.close(Splice.GOING_AWAY, "the client has left"));
     }
@@ -108,9 +115,18 @@ public final class Streams implements AutoCloseable {
         return parameters;
     }
 
-    /** Has the worker dial back. Blocks until it has. */
+    private Peer authorizeAndCall(StreamAsk ask, Caller caller) {
+        ClusterState state = visible(fresh(), caller.identity());
+        authorizer.require(caller, _ -> StreamPermissions.of(state, ask));
+        return call(ask, Target.of(state, ask), caller.identity());
+    }
+
+    /** Has the worker dial back, for a client that is authorized already. Blocks until it has. */
     Peer call(StreamAsk ask, Identity client) {
-        Target target = Target.of(visible(fresh(), client), ask);
+        return call(ask, Target.of(visible(fresh(), client), ask), client);
+    }
+
+    private Peer call(StreamAsk ask, Target target, Identity client) {
         if (closed) {
             throw closing();
         }
@@ -123,7 +139,7 @@ public final class Streams implements AutoCloseable {
         }
         String id = id();
         var dialled = new CompletableFuture<Peer>();
-        awaited.put(id, dialled);
+        awaited.put(id, new Awaited(target.worker(), dialled));
         try {
             if (!messenger.tell(target.worker(), order(id, ask, target))) {
                 throw new StreamRefused(
@@ -231,15 +247,16 @@ public final class Streams implements AutoCloseable {
     private void fromWorker(HttpServerRequest request) {
         upgrades.open(
                 request,
-                identity -> {
+                caller -> {
                     String id = request.getParam("stream");
-                    CompletableFuture<Peer> waiting = id == null ? null : awaited.get(id);
+                    Awaited waiting = id == null ? null : awaited.get(id);
                     if (waiting == null) {
                         throw StreamRefused.notFound(
                                 "StreamNotFoundException",
                                 "Nobody waits for this stream any more.");
                     }
-                    return waiting;
+                    authorizer.require(caller, scope -> InstancePermissions.of(scope, InstancePermissions.POLL, waiting.worker()));
+                    return waiting.socket();
                 },
                 (waiting, worker) -> {
                     if (!waiting.complete(worker)) {
@@ -258,7 +275,7 @@ public final class Streams implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        awaited.values().forEach(waiting -> waiting.completeExceptionally(closing()));
+        awaited.values().forEach(waiting -> waiting.socket().completeExceptionally(closing()));
         open.forEach(carried -> carried.end(stops()));
     }
 

@@ -64,7 +64,7 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
         return task.id().toString().startsWith(prefix);
     }
 
-    private static Task task(ClusterState state, String cluster, String given) {
+    static Task task(ClusterState state, String cluster, String given) {
         String prefix = given.substring(given.lastIndexOf('/') + 1).toLowerCase(Locale.ROOT);
         if (prefix.isEmpty()
                 || prefix.length() > ID_LENGTH
@@ -106,7 +106,7 @@ record Target(WorkerId worker, String node, String taskArn, String container) {
     }
 
     /** Without a name the only one is meant, or the first essential one. */
-    private static Container container(Task task, @Nullable String name) {
+    static Container container(Task task, @Nullable String name) {
         List<Container> all = task.containers();
         for (Container each : all) {
             boolean meant =

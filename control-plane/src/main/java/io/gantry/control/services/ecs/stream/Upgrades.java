@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.stream;
 
-import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.Caller;
+import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
@@ -39,17 +40,15 @@ final class Upgrades {
      */
     <T> void open(
             HttpServerRequest request,
-            Function<Identity, T> preparation,
+            Function<Caller, T> preparation,
             BiConsumer<T, Peer> opened,
             Consumer<T> abandoned) {
         Context context = vertx.getOrCreateContext();
         Runnable work =
                 () -> {
                     try {
-                        Identity identity =
-                                authentication.authenticate(HttpServer.received(request));
-                        refuseTasks(identity);
-                        T prepared = preparation.apply(identity);
+                        HttpRequest received = HttpServer.received(request);
+                        T prepared = preparation.apply(Caller.of(authentication.authenticate(received), received));
                         context.runOnContext(
                                 go ->
                                         Peer.upgrade(
@@ -66,15 +65,6 @@ final class Upgrades {
             virtualThreads.execute(work);
         } catch (RejectedExecutionException closing) {
             refuse(request, new StreamRefused(503, "ServerException", "The node is closing."));
-        }
-    }
-
-    /** The keys of a task's role are neither an operator's nor a worker's. */
-    private static void refuseTasks(Identity identity) {
-        AssumedRole role = identity.role();
-        if (role != null) {
-            throw new StreamRefused(
-                    403, "AccessDeniedException", role.denial("ecs:ExecuteCommand", "*"));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api;
 
+import io.gantry.common.wire.Caller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -140,7 +141,7 @@ class ErrorsTest {
         var caller = new Identity("ASIA", "us-east-1", "ecs", role);
         var rules = new TaskRoleRules(chapter.office().log);
         SdkPojo request = Story.model(chapter.call());
-        assertThatThrownBy(() -> rules.check(caller, "ecs", chapter.operation(), request))
+        assertThatThrownBy(() -> rules.check(new Caller(caller, _ -> null), "ecs", chapter.operation(), request))
                 .isInstanceOf(AccessDeniedException.class)
                 .hasMessageContaining("ecs:" + chapter.operation());
     }

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api;
 
+import io.gantry.common.wire.Caller;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,12 +37,12 @@ class TaskRoleRulesTest {
     }
 
     private void allowed(Identity caller, String operation, SdkPojo request) {
-        assertThatCode(() -> rules.check(caller, "ecs", operation, request))
+        assertThatCode(() -> rules.check(new Caller(caller, _ -> null), "ecs", operation, request))
                 .doesNotThrowAnyException();
     }
 
     private void denied(Identity caller, String operation, SdkPojo request, String resource) {
-        assertThatThrownBy(() -> rules.check(caller, "ecs", operation, request))
+        assertThatThrownBy(() -> rules.check(new Caller(caller, _ -> null), "ecs", operation, request))
                 .isInstanceOf(AccessDeniedException.class)
                 .hasMessage(
                         "User: arn:aws:sts::123456789012:assumed-role/app/%1$s is not authorized to perform: ecs:%2$s on resource: %3$s because no identity-based policy allows the ecs:%2$s action"
@@ -97,8 +98,7 @@ class TaskRoleRulesTest {
         assertThatCode(
                         () ->
                                 rules.check(
-                                        TASK,
-                                        "sts",
+                     new Caller(TASK, _ -> null), "sts",
                                         "GetCallerIdentity",
                                         GetCallerIdentityRequest.builder().build()))
                 .doesNotThrowAnyException();

@@ -89,8 +89,7 @@ final class Site implements AutoCloseable {
         streams =
                 new Streams(
                         vertx,
-                        anybody,
-                        virtualThreads,
+anybody, new Authorizer(world.log, clock(), List.of()), virtualThreads,
                         world.log,
                         (told, order) -> orders.add(order),
                         new Streams.Settings(

@@ -1,0 +1,179 @@
+package io.gantry.control.aws.auth;
+
+import io.gantry.common.model.Arn;
+import io.gantry.common.time.Clock;
+import io.gantry.common.wire.Authorization;
+import io.gantry.common.wire.Caller;
+import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.WireException;
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.Permissions.Scope;
+import io.gantry.control.aws.policy.Decision;
+import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.aws.policy.PolicyEvaluator;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.State;
+import java.util.List;
+import java.util.Map;
+import io.gantry.common.check.Check;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides every call by the policies of its caller. It decides from this node's state, and before a
+ * denial again after a read barrier: a grant is effective at once, a revocation once this node has
+ * applied it. Thread-safe; a denial blocks.
+ */
+public final class Authorizer {
+    private static final String OPERATE = "gantry:Operate";
+
+    private final Replica replica;
+    private final Clock clock;
+    private final List<PrincipalSource> sources;
+
+    /** The reason for a denial. */
+    private record Denial(String message, boolean explicit) {}
+
+    public Authorizer(Replica replica, Clock clock, List<PrincipalSource> sources) {
+        this.replica = replica;
+        this.clock = clock;
+        this.sources = sources;
+    }
+
+    /** Authorizes API operations by their declarations. Only an account's own keys may call an undeclared one. */
+    public Authorization forOperations(Permissions permissions) {
+        return (caller, service, operation, request) -> {
+            if (isRoot(caller.identity()) || permissions.isAuthorizedByHandler(request.getClass())) {
+                return;
+            }
+            String action = service + ':' + operation;
+            Denial denial = decide(root -> {
+                List<Permission> needed = permissions.of(scope(root, caller, action), request);
+                return needed == null
+                        ? new Denial("Only an account's own keys may call %s: it declares no permissions.".formatted(action), true)
+                        : evaluate(root, caller, needed);
+            });
+            if (denial != null) {
+                throw service.equals("ec2")
+                        ? AwsErrors.of(403, "UnauthorizedOperation", "You are not authorized to perform this operation. " + denial.message())
+                        : denied(denial);
+            }
+        };
+    }
+
+    /**
+     * Authorizes something that is not an API operation, such as opening a socket.
+     *
+     * @throws WireException unless the caller has all the permissions
+     */
+    public void require(Caller caller, Function<Scope, List<Permission>> needs) {
+        if (!isRoot(caller.identity())) {
+            enforce(root -> evaluate(root, caller, needs.apply(scope(root, caller, ""))));
+        }
+    }
+
+    /**
+     * Authorizes an operator call: its own action or {@code gantry:Operate} must be allowed, and neither denied.
+     *
+     * @param call such as {@code list-keys}, whose action is {@code gantry:ListKeys}
+     * @throws WireException if it is denied
+     */
+    public void requireOperator(Caller caller, String call) {
+        if (isRoot(caller.identity())) {
+            return;
+        }
+        enforce(root -> {
+            Denial own = evaluate(root, caller, List.of(Permission.of(actionOf(call), Permission.ANY_RESOURCE)));
+            Denial any = evaluate(root, caller, List.of(Permission.of(OPERATE, Permission.ANY_RESOURCE)));
+            if (any != null && any.explicit()) {
+                return any;
+            }
+            return own != null && (own.explicit() || any != null) ? own : null;
+        });
+    }
+
+    private static String actionOf(String call) {
+        var action = new StringBuilder("gantry:");
+        for (String word : call.split("-", -1)) {
+            if (!word.isEmpty()) {
+                action.append(Character.toUpperCase(word.charAt(0))).append(word, 1, word.length());
+            }
+        }
+        return action.toString();
+    }
+
+    /**
+     * Authorizes a caller whose policies were extended by that of a resource.
+     *
+     * @throws WireException unless the principal has all the permissions
+     */
+    public void require(Caller caller, Principal principal, List<Permission> needed) {
+        Denial denial = evaluate(caller, principal, needed);
+        if (denial != null) {
+            throw denied(denial);
+        }
+    }
+
+    /** The caller's principal. One that was deleted has no policies. */
+    public Principal principal(State root, Identity caller) {
+        if (isRoot(caller)) {
+            return Principal.root(Callers.namespace(root, caller).account());
+        }
+        for (PrincipalSource source : sources) {
+            Principal found = source.findPrincipal(root, caller);
+            if (found != null) {
+                return found;
+            }
+        }
+        return caller.role() != null
+                ? Principal.of(caller.role(), "", Principal.NO_POLICIES)
+                : Principal.of(Check.present(caller.owner(), caller), "User", Principal.NO_POLICIES);
+    }
+
+    /** Whether a caller signs with the root key or a key of an account. */
+    public static boolean isRoot(Identity caller) {
+        return caller.role() == null && (caller.owner() == null || caller.owner().isRoot());
+    }
+
+    private void enforce(Function<State, @Nullable Denial> decision) {
+        Denial denial = decide(decision);
+        if (denial != null) {
+            throw denied(denial);
+        }
+    }
+
+    private @Nullable Denial decide(Function<State, @Nullable Denial> decision) {
+        return decision.apply(replica.state()) == null
+                ? null
+                : decision.apply(Callers.currentState(replica, "this node may not know all policies"));
+    }
+
+    private static Scope scope(State root, Caller caller, String action) {
+        AccountRegion region = Callers.namespace(root, caller.identity());
+        return new Scope(root.in(region), region, action);
+    }
+
+    private @Nullable Denial evaluate(State root, Caller caller, List<Permission> needed) {
+        return evaluate(caller, principal(root, caller.identity()), needed);
+    }
+
+    private @Nullable Denial evaluate(Caller caller, Principal principal, List<Permission> needed) {
+        Map<String, List<String>> keys = RequestKeys.of(caller, clock.nowMillis());
+        keys.putAll(principal.conditionKeys());
+        for (Permission permission : needed) {
+            Arn resource = Arn.parse(permission.resource());
+            keys.put("aws:resourceaccount", List.of(resource != null && !resource.account().isEmpty() ? resource.account() : principal.account()));
+            Decision decision = PolicyEvaluator.evaluate(principal.policies(), permission.with(keys));
+            if (!decision.allowed()) {
+                return new Denial(decision.denial(principal.arn(), permission), decision.effect() == Decision.Effect.EXPLICIT_DENY);
+            }
+        }
+        return principal.limit() == null ? null : evaluate(caller, principal.limit(), needed);
+    }
+
+    private static WireException denied(Denial denial) {
+        return new WireException(WireException.Kind.DENIED, denial.message());
+    }
+}

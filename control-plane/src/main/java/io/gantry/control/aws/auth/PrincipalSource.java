@@ -1,0 +1,17 @@
+package io.gantry.control.aws.auth;
+
+import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.SigV4;
+import io.gantry.control.kernel.state.State;
+import org.jspecify.annotations.Nullable;
+
+/** One kind of principal, such as IAM users or tasks. {@code Modules} lists all kinds. */
+public interface PrincipalSource {
+    /** The active long-term key with this id, with its owner; null if it is not of this kind. */
+    default SigV4.@Nullable Key findKey(State root, String accessKeyId) {
+        return null;
+    }
+
+    /** The principal of an authenticated caller; null if it is not of this kind or no longer exists. */
+    @Nullable Principal findPrincipal(State root, Identity caller);
+}

@@ -1,0 +1,39 @@
+package io.gantry.control.aws.auth;
+
+import io.gantry.common.wire.Caller;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Derives the global condition keys that describe a request. */
+public final class RequestKeys {
+    private static final List<String> FALSE = List.of("false");
+    private static final List<String> TRUE = List.of("true");
+
+    private RequestKeys() {}
+
+    /** The keys, in lower case, in a new map. */
+    public static Map<String, List<String>> of(Caller caller, long nowMillis) {
+        long seconds = nowMillis / 1000;
+        Map<String, List<String>> keys = HashMap.newHashMap(20);
+        keys.put("aws:currenttime", List.of(Instant.ofEpochSecond(seconds).toString()));
+        keys.put("aws:epochtime", List.of(Long.toString(seconds)));
+        keys.put("aws:requestedregion", List.of(caller.identity().region()));
+        keys.put("aws:securetransport", caller.secure() || isLoopback(caller.remote()) ? TRUE : FALSE);
+        keys.put("aws:viaawsservice", FALSE);
+        keys.put("aws:principalisawsservice", FALSE);
+        if (!caller.remote().isEmpty()) {
+            keys.put("aws:sourceip", List.of(caller.remote()));
+        }
+        String userAgent = caller.header("user-agent");
+        if (userAgent != null) {
+            keys.put("aws:useragent", List.of(userAgent));
+        }
+        return keys;
+    }
+
+    private static boolean isLoopback(String address) {
+        return address.startsWith("127.") || address.equals("::1") || address.equals("0:0:0:0:0:0:0:1");
+    }
+}

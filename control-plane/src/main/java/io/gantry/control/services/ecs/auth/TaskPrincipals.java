@@ -1,0 +1,78 @@
+package io.gantry.control.services.ecs.auth;
+
+import io.gantry.common.model.Arn;
+import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.Identity;
+import io.gantry.control.aws.auth.Principal;
+import io.gantry.control.aws.auth.PrincipalSource;
+import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.aws.policy.PolicyEvaluator;
+import io.gantry.control.aws.policy.PolicySet;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.iam.core.IamPolicies;
+import io.gantry.control.services.iam.core.IamRole;
+import io.gantry.control.services.iam.core.IamState;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the rights of tasks' roles: their policies, or minimal rights if a role does not exist. */
+public final class TaskPrincipals implements PrincipalSource {
+    private static final Set<String> SERVICE = Set.of("Service:ecs-tasks.amazonaws.com");
+    private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+    private static final int ROLE_ID_LETTERS = 17;
+
+    private static final PolicySet MISSING_TASK_ROLE = Principal.fixedPolicy("the default of task roles", """
+            {"Version": "2012-10-17", "Statement": {"Effect": "Allow",
+             "Action": ["ecs:GetTaskProtection", "ecs:UpdateTaskProtection"],
+             "Resource": "arn:aws:ecs:*:*:task/*${gantry:TaskId}"}}""");
+
+    private static final PolicySet MISSING_EXECUTION_ROLE = Principal.fixedPolicy("the default of execution roles", """
+            {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Resource": "*",
+             "Action": ["logs:CreateLogGroup", "logs:CreateLogStream", "logs:PutLogEvents",
+                        "ssm:GetParameters", "secretsmanager:GetSecretValue"]}}""");
+
+    private final IamPolicies policies = new IamPolicies();
+
+    @Override
+    public @Nullable Principal findPrincipal(State root, Identity caller) {
+        AssumedRole assumed = caller.role();
+        Arn task = assumed == null ? null : Arn.parse(assumed.taskArn());
+        if (assumed == null || task == null) {
+            return null;
+        }
+        State iam = IamState.of(root, task.account());
+        Resource<IamRole> role = IamState.findByArn(iam, IamState.ROLES, task.account(), assumed.roleArn());
+        if (role == null) {
+            return Principal.of(assumed, derivedId(assumed.roleArn()), assumed.application() ? MISSING_TASK_ROLE : MISSING_EXECUTION_ROLE)
+                    .withKeys(Map.of("gantry:TaskId", List.of(assumed.sessionName())));
+        }
+        PolicySet granted = trustsTasks(role.model(), task) ? policies.of(iam, task.account(), role.model()) : Principal.NO_POLICIES;
+        return Principal.of(assumed, role.model().uniqueId(), granted).withTags(role.tags());
+    }
+
+    private boolean trustsTasks(IamRole role, Arn task) {
+        var trust = new PolicySet.ResourcePolicy(policies.trustPolicy(role), SERVICE, null, true, true);
+        var assume = new Permission("sts:AssumeRole", role.arn(task.account()), Map.of("aws:sourcearn", List.of(task.toString()), "aws:sourceaccount", List.of(task.account())));
+        return PolicyEvaluator.evaluate(Principal.NO_POLICIES.withResource(trust), assume).allowed();
+    }
+
+    /** The unique id of a role that does not exist. */
+    private static String derivedId(String roleArn) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(roleArn.getBytes(StandardCharsets.UTF_8));
+            var id = new StringBuilder("AROA");
+            for (int i = 0; i < ROLE_ID_LETTERS; i++) {
+                id.append(LETTERS.charAt(hash[i] & 31));
+            }
+            return id.toString();
+        } catch (NoSuchAlgorithmException missing) {
+            throw new AssertionError("every JDK has SHA-256", missing);
+        }
+    }
+}
