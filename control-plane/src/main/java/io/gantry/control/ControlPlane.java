@@ -24,6 +24,7 @@ import io.gantry.control.admin.TransferLeadership;
 import io.gantry.control.admin.Why;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.audit.AuditLog;
+import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.gate.FaultGate;
 import io.gantry.control.events.EventLog;
@@ -49,7 +50,6 @@ import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.agent.AcsEndpoint;
 import io.gantry.control.services.ecs.agent.Sessions;
 import io.gantry.control.services.ecs.agent.TcsEndpoint;
-import io.gantry.control.services.ecs.api.TaskRoleRules;
 import io.gantry.control.services.ecs.api.Throttle;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.api.task.SessionApi;
@@ -184,12 +184,14 @@ public final class ControlPlane implements AutoCloseable {
                                 new EcsModule.Settings(
                                         endpoints(config.publicUrl()),
                                         new HttpWebhooks(outbound),
-                                        new HookTargets(config.functions()))));
+                                        new HookTargets(config.functions())),
+                                address -> outbound.get(address, Duration.ofSeconds(5))));
         Sessions sessions = logic.ecs().sessions();
 
         metrics.state(() -> ClusterState.of(raft.state()));
         metrics.gauges(NodeGauges.of(raft, sessions, live, config.storage().logQuotaBytes()));
         Authentication authentication = authentication(config, raft, clock);
+        var authorizer = new Authorizer(raft, clock, Modules.principals());
         AuditLog audit =
                 closing.on(
                         new AuditLog(
@@ -206,6 +208,7 @@ public final class ControlPlane implements AutoCloseable {
                 new Streams(
                         vertx,
                         authentication,
+                        authorizer,
                         virtualThreads,
                         raft,
                         new SessionMessenger(sessions, live),
@@ -219,7 +222,7 @@ public final class ControlPlane implements AutoCloseable {
         var dispatcher =
                 new Dispatcher(
                         authentication,
-                        new TaskRoleRules(raft),
+                        Modules.authorization(context, modules),
                         Throttle.of(
                                         config.throttling(),
                                         caller -> Callers.realm(raft.state(), caller),
@@ -244,11 +247,17 @@ public final class ControlPlane implements AutoCloseable {
         upgrades.putAll(channels.upgrades());
         upgrades.put(
                 "/acs/ws",
-                new AcsEndpoint(vertx, authentication, virtualThreads, logic.ecs().channels()));
+                new AcsEndpoint(
+                        vertx, authentication, authorizer, virtualThreads, logic.ecs().channels()));
         upgrades.put(
                 "/tcs/ws",
                 new TcsEndpoint(
-                        vertx, authentication, virtualThreads, raft, logic.ecs().telemetry()));
+                        vertx,
+                        authentication,
+                        authorizer,
+                        virtualThreads,
+                        raft,
+                        logic.ecs().telemetry()));
         Map<String, OperatorDownload> downloads =
                 new HashMap<>(
                         events.open(
@@ -275,7 +284,8 @@ public final class ControlPlane implements AutoCloseable {
                                         Callers.ofHome(authentication, raft),
                                         operatorCalls,
                                         downloads,
-                                        audit::answered),
+                                        audit::answered,
+                                        authorizer::requireOperator),
                                 virtualThreads,
                                 config.limits().http()));
         closing.on(events::endStreams);
@@ -401,7 +411,7 @@ public final class ControlPlane implements AutoCloseable {
             ControlPlaneConfig config, Replica replica, Clock clock) {
         return config.auth() == Auth.NONE
                 ? Authentication.none()
-                : SigV4.of(new Callers(replica, clock), clock);
+                : SigV4.of(new Callers(replica, clock, Modules.principals()), clock);
     }
 
     private static Endpoints endpoints(String publicUrl) {

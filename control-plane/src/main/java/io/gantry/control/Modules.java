@@ -1,11 +1,13 @@
 package io.gantry.control;
 
-import io.gantry.common.wire.Authorization;
-import io.gantry.common.wire.AssumedRole;
-import io.gantry.control.aws.Permissions;
 import io.gantry.common.wire.Api;
+import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.Authorization;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.aws.auth.PrincipalSource;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.core.FaultState;
 import io.gantry.control.kernel.resource.ResourceCommands;
@@ -14,8 +16,11 @@ import io.gantry.control.services.codedeploy.CodeDeployModule;
 import io.gantry.control.services.ec2.Ec2Module;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.ecs.api.TaskRoleRules;
 import io.gantry.control.services.ecs.api.instance.Ec2Instances;
+import io.gantry.control.services.ecs.auth.TaskPrincipals;
 import io.gantry.control.services.ecs.core.transition.EcsState;
+import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.core.IamState;
 import io.gantry.control.services.logs.LogsModule;
 import io.gantry.control.services.logs.core.LogsState;
@@ -24,6 +29,7 @@ import io.gantry.control.services.secretsmanager.core.SecretsState;
 import io.gantry.control.services.ssm.SsmModule;
 import io.gantry.control.services.ssm.core.SsmState;
 import io.gantry.control.services.sts.StsModule;
+import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.util.LinkedHashMap;
 import java.util.List;
 
@@ -43,11 +49,15 @@ public final class Modules implements Schema.Source {
     }
 
     /** Creates the services of a node. */
-    public static List<ServiceModule> of(NodeContext node, EcsModule ecs) {
+    public static List<ServiceModule> of(
+            NodeContext node, EcsModule ecs, DocumentFetcher documents) {
         return List.of(
                 ecs,
                 new CodeDeployModule(ecs.context()),
-                new StsModule(node),
+                new StsModule(
+                        node,
+                        new Authorizer(node.replica(), node.clock(), principals()),
+                        documents),
                 new Ec2Module(node, new Ec2Instances()),
                 new SsmModule(node),
                 new SecretsManagerModule(node),
@@ -56,9 +66,7 @@ public final class Modules implements Schema.Source {
 
     /** The kinds of principal other than accounts themselves. */
     public static List<PrincipalSource> principals() {
-        return List.of(
-                new IamPrincipals(),
-                new TaskPrincipals());
+        return List.of(new IamPrincipals(), new TaskPrincipals());
     }
 
     /** The permissions that the operations of all modules need. */
@@ -71,11 +79,16 @@ public final class Modules implements Schema.Source {
     /** Authorizes the operations of all modules. */
     public static Authorization authorization(NodeContext node, List<ServiceModule> modules) {
         Permissions permissions = permissions(modules);
-        Authorization declared = new Authorizer(node.replica(), node.clock(), principals()).forOperations(permissions);
+        Authorization declared =
+                new Authorizer(node.replica(), node.clock(), principals())
+                        .forOperations(permissions);
         var tasks = new TaskRoleRules(node.replica());
         return (caller, service, operation, request) -> {
             AssumedRole role = caller.identity().role();
-            boolean undeclared = role != null && role.session() == null && !permissions.declares(request.getClass());
+            boolean undeclared =
+                    role != null
+                            && role.session() == null
+                            && !permissions.declares(request.getClass());
             (undeclared ? tasks : declared).check(caller, service, operation, request);
         };
     }

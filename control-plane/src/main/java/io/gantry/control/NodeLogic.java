@@ -14,6 +14,7 @@ import io.gantry.control.kernel.raft.Release;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -27,9 +28,19 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
      * The operator's settings.
      *
      * @param identity asked only if the installation is new
+     * @param documents fetches the keys of identity providers
      */
     public record Choices(
-            Supplier<InstallationIdentity> identity, Policy policy, EcsModule.Settings ecs) {}
+            Supplier<InstallationIdentity> identity,
+            Policy policy,
+            EcsModule.Settings ecs,
+            DocumentFetcher documents) {
+        /** For a node without a network. */
+        public Choices(
+                Supplier<InstallationIdentity> identity, Policy policy, EcsModule.Settings ecs) {
+            this(identity, policy, ecs, DocumentFetcher.OFFLINE);
+        }
+    }
 
     /**
      * Starts everything that a node does by itself.
@@ -43,7 +54,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
             Supplier<CompletableFuture<Integer>> commonLevel,
             Choices choices) {
         var ecs = new EcsModule(node, choices.ecs());
-        List<ServiceModule> modules = Modules.of(node, ecs);
+        List<ServiceModule> modules = Modules.of(node, ecs, choices.documents());
         CommandLog commands = node.commands();
         Timers leader = node.loops().leader();
         new ControllerRunner(

@@ -1,15 +1,15 @@
 package io.gantry.control;
 
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import io.gantry.common.wire.Identity;
-import io.gantry.common.wire.SigV4;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.time.VirtualTime;
 import io.gantry.common.time.Waiting;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
+import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.MemoryHttpClient;
+import io.gantry.common.wire.SigV4;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.live.LocalLiveStore;
 import io.gantry.control.kernel.log.LocalLog;
@@ -24,6 +24,7 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
@@ -54,6 +56,9 @@ public final class TestNode {
     public final NodeContext context;
     public final NodeLogic logic;
     public final Dispatcher dispatcher;
+
+    /** Fetches the keys of identity providers. */
+    public DocumentFetcher documents = DocumentFetcher.OFFLINE;
 
     /** A new installation at the latest feature level. */
     public TestNode() {
@@ -95,10 +100,17 @@ public final class TestNode {
                         context,
                         time,
                         () -> CompletableFuture.completedFuture(Release.OWN.level()),
-                        new NodeLogic.Choices(() -> identity, Policy.DEFAULT, ecs));
+                        new NodeLogic.Choices(
+                                () -> identity,
+                                Policy.DEFAULT,
+                                ecs,
+                                address -> documents.fetch(address)));
         dispatcher =
                 new Dispatcher(
-                        unverified(new Callers(log, time, Modules.principals())), Modules.authorization(context, logic.modules()), Modules.apis(logic.modules()), (_, _, _, _) -> {});
+                        unverified(new Callers(log, time, Modules.principals())),
+                        Modules.authorization(context, logic.modules()),
+                        Modules.apis(logic.modules()),
+                        (_, _, _, _) -> {});
         time.advance(Duration.ofMillis(1));
     }
 
@@ -106,8 +118,19 @@ public final class TestNode {
     private Authentication unverified(Callers keys) {
         return request -> {
             Identity claimed = Authentication.none().authenticate(request);
-            SigV4.Key key = log.state().realm() == null ? null : keys.find(claimed.accessKey(), request.header("x-amz-security-token"));
-            return key == null ? claimed : new Identity(claimed.accessKey(), claimed.region(), claimed.service(), key.role(), key.owner());
+            SigV4.Key key =
+                    log.state().realm() == null
+                            ? null
+                            : keys.find(
+                                    claimed.accessKey(), request.header("x-amz-security-token"));
+            return key == null
+                    ? claimed
+                    : new Identity(
+                            claimed.accessKey(),
+                            claimed.region(),
+                            claimed.service(),
+                            key.role(),
+                            key.owner());
         };
     }
 
@@ -139,8 +162,7 @@ public final class TestNode {
             B builder, String region, AwsCredentials credentials) {
         return builder.region(Region.of(region))
                 .endpointOverride(URI.create("http://localhost"))
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(credentials))
+                .credentialsProvider(StaticCredentialsProvider.create(credentials))
                 .overrideConfiguration(o -> o.retryStrategy(AwsRetryStrategy.doNotRetry()))
                 .httpClient(new MemoryHttpClient(dispatcher))
                 .build();

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *     prepares the task
  * @param session null for a task
  */
-public record AssumedRole(String roleArn, String taskArn, boolean application, @Nullable RoleSession session) {
+public record AssumedRole(
+        String roleArn, String taskArn, boolean application, @Nullable RoleSession session) {
 
     /** A task. */
     public AssumedRole(String roleArn, String taskArn, boolean application) {

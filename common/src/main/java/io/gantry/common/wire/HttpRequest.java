@@ -20,10 +20,17 @@ public record HttpRequest(
         @Nullable String query,
         Function<String, @Nullable String> headers,
         byte[] body,
-        String remote, boolean secure) {
+        String remote,
+        boolean secure) {
 
     /** One that came over plain HTTP. */
-    public HttpRequest(String method, String path, @Nullable String query, Function<String, @Nullable String> headers, byte[] body, String remote) {
+    public HttpRequest(
+            String method,
+            String path,
+            @Nullable String query,
+            Function<String, @Nullable String> headers,
+            byte[] body,
+            String remote) {
         this(method, path, query, headers, body, remote, false);
     }
 

@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param owner set for long-term keys other than the root key
  */
 public record Identity(
-        String accessKey, String region, String service, @Nullable AssumedRole role, @Nullable KeyOwner owner) {
+        String accessKey,
+        String region,
+        String service,
+        @Nullable AssumedRole role,
+        @Nullable KeyOwner owner) {
 
     /** Whoever sends a request that needs no signature. */
     public static final Identity ANONYMOUS = new Identity("anonymous", "us-east-1", "");

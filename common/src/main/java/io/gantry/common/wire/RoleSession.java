@@ -12,4 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param policyArns the managed session policies
  * @param conditionKeys what the session adds to each request, such as its tags
  */
-public record RoleSession(String name, String roleId, @Nullable String policy, List<String> policyArns, Map<String, List<String>> conditionKeys) {}
+public record RoleSession(
+        String name,
+        String roleId,
+        @Nullable String policy,
+        List<String> policyArns,
+        Map<String, List<String>> conditionKeys) {}

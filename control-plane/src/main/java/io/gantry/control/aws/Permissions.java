@@ -34,7 +34,8 @@ public final class Permissions {
         }
     }
 
-    private static final BiFunction<Scope, SdkPojo, List<Permission>> BY_HANDLER = (_, _) -> List.of();
+    private static final BiFunction<Scope, SdkPojo, List<Permission>> BY_HANDLER =
+            (_, _) -> List.of();
 
     private final Map<Class<?>, BiFunction<Scope, SdkPojo, List<Permission>>> byRequest =
             new HashMap<>();
@@ -64,7 +65,9 @@ public final class Permissions {
         return this;
     }
 
-    /** Declares operations that need no permission, or whose handlers ask the authorizer themselves. */
+    /**
+     * Declares operations that need no permission, or whose handlers ask the authorizer themselves.
+     */
     @SafeVarargs
     public final Permissions authorizedByHandler(Class<? extends SdkPojo>... types) {
         for (Class<? extends SdkPojo> type : types) {

@@ -309,7 +309,8 @@ public final class HttpServer implements AutoCloseable {
                 request.query(),
                 headers::get,
                 body,
-                remote == null ? "" : remote);
+                remote == null ? "" : remote,
+                request.isSSL());
     }
 
     /** The same, for requests without a body. */

@@ -66,6 +66,32 @@ public final class OutboundClient implements AutoCloseable {
      */
     public CompletableFuture<Response> post(
             URI target, Map<String, String> headers, String body, Duration timeout) {
+        return send(HttpMethod.POST, target, headers, body, timeout);
+    }
+
+    /**
+     * Gets the body of a response with status 200; fails as {@link #post} does, or for another
+     * status.
+     */
+    public CompletableFuture<String> get(URI target, Duration timeout) {
+        return send(HttpMethod.GET, target, Map.of(), "", timeout)
+                .thenCompose(
+                        response ->
+                                response.status() == 200
+                                        ? CompletableFuture.completedFuture(response.body())
+                                        : CompletableFuture.failedFuture(
+                                                new IOException(
+                                                        target
+                                                                + " answered with status "
+                                                                + response.status())));
+    }
+
+    private CompletableFuture<Response> send(
+            HttpMethod method,
+            URI target,
+            Map<String, String> headers,
+            String body,
+            Duration timeout) {
         if (!calls.tryAcquire()) {
             return CompletableFuture.failedFuture(
                     new IOException("too many calls are in progress (outbound-max-calls)"));
@@ -76,7 +102,7 @@ public final class OutboundClient implements AutoCloseable {
         Thread.startVirtualThread(
                 () -> {
                     try {
-                        HttpClientRequest request = connect(target);
+                        HttpClientRequest request = connect(method, target);
                         headers.forEach(request::putHeader);
                         // Closing ends a response that is too large or too slow.
                         var _ = result.whenComplete((_, _) -> request.connection().close());
@@ -91,7 +117,8 @@ public final class OutboundClient implements AutoCloseable {
         return result.whenComplete((_, _) -> calls.release());
     }
 
-    private HttpClientRequest connect(URI target) throws IOException, InterruptedException {
+    private HttpClientRequest connect(HttpMethod method, URI target)
+            throws IOException, InterruptedException {
         boolean tls = "https".equalsIgnoreCase(target.getScheme());
         String host = target.getHost();
         if (host == null || !(tls || "http".equalsIgnoreCase(target.getScheme()))) {
@@ -109,7 +136,7 @@ public final class OutboundClient implements AutoCloseable {
         String path = ascii.getRawPath().isEmpty() ? "/" : ascii.getRawPath();
         var options =
                 new RequestOptions()
-                        .setMethod(HttpMethod.POST)
+                        .setMethod(method)
                         .setSsl(tls)
                         .setHost(host)
                         .setPort(port)

@@ -1,9 +1,8 @@
 package io.gantry.control.operator;
 
 import io.gantry.common.check.Check;
-import io.gantry.common.wire.Caller;
-import java.util.function.BiConsumer;
 import io.gantry.common.wire.Authentication;
+import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Identity;
@@ -13,6 +12,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -80,7 +80,8 @@ public final class OperatorApi {
             Authentication authentication,
             Map<String, OperatorCall> calls,
             Map<String, OperatorDownload> downloads,
-            Observer observer, BiConsumer<Caller, String> authorization) {
+            Observer observer,
+            BiConsumer<Caller, String> authorization) {
         this.authorization = authorization;
         this.authentication = authentication;
         this.observer = observer;

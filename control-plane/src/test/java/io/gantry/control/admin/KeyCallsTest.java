@@ -17,6 +17,7 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.operator.OperatorRefused;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -94,7 +95,8 @@ class KeyCallsTest {
                         calls.byName(),
                         Map.of(),
                         (_, _, _, reply) ->
-                                observed.append(new String(reply.body(), StandardCharsets.UTF_8)), (_, _) -> {});
+                                observed.append(new String(reply.body(), StandardCharsets.UTF_8)),
+                        (_, _) -> {});
         var request = new HttpRequest("POST", "/gantry/create-key", null, _ -> null, new byte[0]);
         JsonNode key = JsonMapper.shared().readTree(api.reply(request).body());
         assertThat(secret(key)).hasSize(40);

@@ -29,7 +29,11 @@ final class Trail {
         ObjectNode line = JSON.createObjectNode();
         String account = realm == null ? "" : realm.account();
         line.put("eventVersion", VERSION);
-        line.set("userIdentity", identity(call.identity(), account, realm));
+        line.set(
+                "userIdentity",
+                call.name().equals("AssumeRoleWithWebIdentity")
+                        ? JSON.createObjectNode().put("type", "WebIdentityUser")
+                        : identity(call.identity(), account, realm));
         Instant time = Instant.ofEpochMilli(call.millis()).truncatedTo(ChronoUnit.SECONDS);
         line.put("eventTime", time.toString());
         line.put("eventSource", call.source());

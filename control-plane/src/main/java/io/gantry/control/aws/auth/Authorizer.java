@@ -1,5 +1,6 @@
 package io.gantry.control.aws.auth;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
 import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Authorization;
@@ -17,7 +18,6 @@ import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import java.util.List;
 import java.util.Map;
-import io.gantry.common.check.Check;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,22 +42,36 @@ public final class Authorizer {
         this.sources = sources;
     }
 
-    /** Authorizes API operations by their declarations. Only an account's own keys may call an undeclared one. */
+    /**
+     * Authorizes API operations by their declarations. Only an account's own keys may call an
+     * undeclared one.
+     */
     public Authorization forOperations(Permissions permissions) {
         return (caller, service, operation, request) -> {
-            if (isRoot(caller.identity()) || permissions.isAuthorizedByHandler(request.getClass())) {
+            if (isRoot(caller.identity())
+                    || permissions.isAuthorizedByHandler(request.getClass())) {
                 return;
             }
             String action = service + ':' + operation;
-            Denial denial = decide(root -> {
-                List<Permission> needed = permissions.of(scope(root, caller, action), request);
-                return needed == null
-                        ? new Denial("Only an account's own keys may call %s: it declares no permissions.".formatted(action), true)
-                        : evaluate(root, caller, needed);
-            });
+            Denial denial =
+                    decide(
+                            root -> {
+                                List<Permission> needed =
+                                        permissions.of(scope(root, caller, action), request);
+                                return needed == null
+                                        ? new Denial(
+                                                "Only an account's own keys may call %s: it declares no permissions."
+                                                        .formatted(action),
+                                                true)
+                                        : evaluate(root, caller, needed);
+                            });
             if (denial != null) {
                 throw service.equals("ec2")
-                        ? AwsErrors.of(403, "UnauthorizedOperation", "You are not authorized to perform this operation. " + denial.message())
+                        ? AwsErrors.of(
+                                403,
+                                "UnauthorizedOperation",
+                                "You are not authorized to perform this operation. "
+                                        + denial.message())
                         : denied(denial);
             }
         };
@@ -75,7 +89,8 @@ public final class Authorizer {
     }
 
     /**
-     * Authorizes an operator call: its own action or {@code gantry:Operate} must be allowed, and neither denied.
+     * Authorizes an operator call: its own action or {@code gantry:Operate} must be allowed, and
+     * neither denied.
      *
      * @param call such as {@code list-keys}, whose action is {@code gantry:ListKeys}
      * @throws WireException if it is denied
@@ -84,14 +99,25 @@ public final class Authorizer {
         if (isRoot(caller.identity())) {
             return;
         }
-        enforce(root -> {
-            Denial own = evaluate(root, caller, List.of(Permission.of(actionOf(call), Permission.ANY_RESOURCE)));
-            Denial any = evaluate(root, caller, List.of(Permission.of(OPERATE, Permission.ANY_RESOURCE)));
-            if (any != null && any.explicit()) {
-                return any;
-            }
-            return own != null && (own.explicit() || any != null) ? own : null;
-        });
+        enforce(
+                root -> {
+                    Denial own =
+                            evaluate(
+                                    root,
+                                    caller,
+                                    List.of(
+                                            Permission.of(
+                                                    actionOf(call), Permission.ANY_RESOURCE)));
+                    Denial any =
+                            evaluate(
+                                    root,
+                                    caller,
+                                    List.of(Permission.of(OPERATE, Permission.ANY_RESOURCE)));
+                    if (any != null && any.explicit()) {
+                        return any;
+                    }
+                    return own != null && (own.explicit() || any != null) ? own : null;
+                });
     }
 
     private static String actionOf(String call) {
@@ -116,7 +142,7 @@ public final class Authorizer {
         }
     }
 
-    /** The caller's principal. One that was deleted has no policies. */
+    /** The caller's principal. One that was deleted has no rights. */
     public Principal principal(State root, Identity caller) {
         if (isRoot(caller)) {
             return Principal.root(Callers.namespace(root, caller).account());
@@ -128,8 +154,13 @@ public final class Authorizer {
             }
         }
         return caller.role() != null
-                ? Principal.of(caller.role(), "", Principal.NO_POLICIES)
-                : Principal.of(Check.present(caller.owner(), caller), "User", Principal.NO_POLICIES);
+                ? Principal.of(caller.role(), "", Principal.NO_RIGHTS)
+                : Principal.of(Check.present(caller.owner(), caller), "User", Principal.NO_RIGHTS);
+    }
+
+    /** The installation's state after a read barrier. */
+    public State currentState() {
+        return Callers.currentState(replica, "this node may not know all policies");
     }
 
     /** Whether a caller signs with the root key or a key of an account. */
@@ -145,9 +176,7 @@ public final class Authorizer {
     }
 
     private @Nullable Denial decide(Function<State, @Nullable Denial> decision) {
-        return decision.apply(replica.state()) == null
-                ? null
-                : decision.apply(Callers.currentState(replica, "this node may not know all policies"));
+        return decision.apply(replica.state()) == null ? null : decision.apply(currentState());
     }
 
     private static Scope scope(State root, Caller caller, String action) {
@@ -164,10 +193,18 @@ public final class Authorizer {
         keys.putAll(principal.conditionKeys());
         for (Permission permission : needed) {
             Arn resource = Arn.parse(permission.resource());
-            keys.put("aws:resourceaccount", List.of(resource != null && !resource.account().isEmpty() ? resource.account() : principal.account()));
-            Decision decision = PolicyEvaluator.evaluate(principal.policies(), permission.with(keys));
+            keys.put(
+                    "aws:resourceaccount",
+                    List.of(
+                            resource != null && !resource.account().isEmpty()
+                                    ? resource.account()
+                                    : principal.account()));
+            Decision decision =
+                    PolicyEvaluator.evaluate(principal.policies(), permission.with(keys));
             if (!decision.allowed()) {
-                return new Denial(decision.denial(principal.arn(), permission), decision.effect() == Decision.Effect.EXPLICIT_DENY);
+                return new Denial(
+                        decision.denial(principal.arn(), permission),
+                        decision.effect() == Decision.Effect.EXPLICIT_DENY);
             }
         }
         return principal.limit() == null ? null : evaluate(caller, principal.limit(), needed);

@@ -6,6 +6,7 @@ import io.gantry.common.time.Clock;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.KeyOwner;
 import io.gantry.common.wire.SigV4;
 import io.gantry.common.wire.WireException;
 import io.gantry.common.wire.WireException.Kind;
@@ -16,11 +17,10 @@ import io.gantry.control.kernel.state.AccountKeys;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
-import io.gantry.common.wire.KeyOwner;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ServerException;
@@ -83,7 +83,9 @@ public final class Callers implements SigV4.Keys {
             }
         }
         AccountKey made = state.get(AccountKeys.TABLE).get(id);
-        return made == null ? null : new SigV4.Key(made.key().secret(), null, KeyOwner.root(made.account()));
+        return made == null
+                ? null
+                : new SigV4.Key(made.key().secret(), null, KeyOwner.root(made.account()));
     }
 
     /** Verifying a token costs more than a short read, so valid ones are cached. */

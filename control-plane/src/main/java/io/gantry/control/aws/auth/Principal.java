@@ -1,14 +1,14 @@
 package io.gantry.control.aws.auth;
 
+import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.KeyOwner;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.aws.policy.PolicySet;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Locale;
-import io.gantry.common.wire.AssumedRole;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,15 +18,26 @@ import org.jspecify.annotations.Nullable;
  * @param conditionKeys those that describe the principal
  * @param limit another principal that must be allowed as well
  */
-public record Principal(String arn, String account, PolicySet policies, Map<String, List<String>> conditionKeys, @Nullable Principal limit) {
-    public static final PolicySet NO_POLICIES = PolicySet.of(List.of(), null);
+public record Principal(
+        String arn,
+        String account,
+        PolicySet policies,
+        Map<String, List<String>> conditionKeys,
+        @Nullable Principal limit) {
+    /** Allows nothing, even if the policy of a resource names the principal. */
+    public static final PolicySet NO_RIGHTS =
+            PolicySet.of(List.of(), new PolicyDocument("none", List.of()));
 
-    private static final PolicySet EVERYTHING = fixedPolicy("root", """
+    private static final PolicySet EVERYTHING =
+            fixedPolicy(
+                    "root",
+                    """
             {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "*", "Resource": "*"}}""");
 
-    /** Parses a policy that is built in. */
+    /** Parses a built-in policy. It is its own boundary, so no policy of a resource adds to it. */
     public static PolicySet fixedPolicy(String name, String json) {
-        return PolicySet.of(List.of(PolicyDocument.parse(name, json, PolicyDocument.Kind.IDENTITY)), null);
+        PolicyDocument policy = PolicyDocument.parse(name, json, PolicyDocument.Kind.IDENTITY);
+        return PolicySet.of(List.of(policy), policy);
     }
 
     /** The account itself, which may do everything in it. */
@@ -40,16 +51,39 @@ public record Principal(String arn, String account, PolicySet policies, Map<Stri
      * @param type the value of {@code aws:PrincipalType}
      */
     public static Principal of(KeyOwner owner, String type, PolicySet policies) {
-        return new Principal(owner.arn(), owner.account(), policies, keys(type, owner.arn(), owner.account(), owner.id()), null);
+        return new Principal(
+                owner.arn(),
+                owner.account(),
+                policies,
+                keys(type, owner.arn(), owner.account(), owner.id()),
+                null);
     }
 
     /** A session of a role with the given unique id. */
     public static Principal of(AssumedRole role, String roleId, PolicySet policies) {
-        return new Principal(role.arn(), role.account(), policies, keys("AssumedRole", role.roleArn(), role.account(), roleId + ':' + role.sessionName()), null);
+        return new Principal(
+                role.arn(),
+                role.account(),
+                policies,
+                keys(
+                        "AssumedRole",
+                        role.roleArn(),
+                        role.account(),
+                        roleId + ':' + role.sessionName()),
+                null);
     }
 
-    private static Map<String, List<String>> keys(String type, String arn, String account, String id) {
-        return Map.of("aws:principaltype", List.of(type), "aws:principalarn", List.of(arn), "aws:principalaccount", List.of(account), "aws:userid", List.of(id));
+    private static Map<String, List<String>> keys(
+            String type, String arn, String account, String id) {
+        return Map.of(
+                "aws:principaltype",
+                List.of(type),
+                "aws:principalarn",
+                List.of(arn),
+                "aws:principalaccount",
+                List.of(account),
+                "aws:userid",
+                List.of(id));
     }
 
     /** The value of {@code aws:userid}. */

@@ -12,6 +12,8 @@ public interface PrincipalSource {
         return null;
     }
 
-    /** The principal of an authenticated caller; null if it is not of this kind or no longer exists. */
+    /**
+     * The principal of an authenticated caller; null if it is not of this kind or no longer exists.
+     */
     @Nullable Principal findPrincipal(State root, Identity caller);
 }

@@ -1,9 +1,9 @@
 package io.gantry.control.aws.auth;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.gantry.common.wire.RoleSession;
 import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.RoleSession;
 import io.gantry.common.wire.SigV4;
 import io.gantry.common.wire.WireException;
 import io.gantry.control.kernel.state.InstallationIdentity;
@@ -59,7 +59,12 @@ public final class RoleKeys {
      * @param expires seconds since the epoch
      */
     private record Claims(
-            String role, String task, boolean application, long issued, long expires, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RoleSession session) {}
+            String role,
+            String task,
+            boolean application,
+            long issued,
+            long expires,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RoleSession session) {}
 
     /** The key that a valid token stands for. */
     record Verified(SigV4.Key key, long expiresSeconds) {
@@ -86,7 +91,8 @@ public final class RoleKeys {
                         role.taskArn(),
                         role.application(),
                         issued.getEpochSecond(),
-                        expires.getEpochSecond(), role.session());
+                        expires.getEpochSecond(),
+                        role.session());
         byte[] text = JSON.writeValueAsBytes(claims);
         byte[] token =
                 ByteBuffer.allocate(CODE_BYTES + text.length)
@@ -138,7 +144,9 @@ public final class RoleKeys {
         } catch (JacksonException otherVersion) {
             return null;
         }
-        var role = new AssumedRole(claims.role(), claims.task(), claims.application(), claims.session());
+        var role =
+                new AssumedRole(
+                        claims.role(), claims.task(), claims.application(), claims.session());
         return new Verified(new SigV4.Key(secret(text), role), claims.expires());
     }
 

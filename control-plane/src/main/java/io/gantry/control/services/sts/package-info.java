@@ -1,4 +1,7 @@
-/** AWS STS: tells clients who they are. Start with {@code StsModule}. */
+/**
+ * AWS STS: tells clients who they are, and issues the temporary keys of roles. Start with {@code
+ * StsModule}.
+ */
 @NullMarked
 package io.gantry.control.services.sts;
 

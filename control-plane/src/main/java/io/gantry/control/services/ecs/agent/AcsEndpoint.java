@@ -3,12 +3,12 @@ package io.gantry.control.services.ecs.agent;
 import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.wire.Authentication;
-import io.gantry.control.aws.auth.Authorizer;
-import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.common.wire.Identity;
+import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.services.ecs.agent.CommandChannels.Channel;
 import io.gantry.control.services.ecs.agent.CommandChannels.Connected;
+import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.control.services.ecs.core.state.Worker.AgentVersion;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -28,7 +28,8 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
 
     public AcsEndpoint(
             Vertx vertx,
-            Authentication authentication, Authorizer authorizer,
+            Authentication authentication,
+            Authorizer authorizer,
             ExecutorService virtualThreads,
             CommandChannels channels) {
         this.sockets = new AgentSockets(vertx, authentication, authorizer, virtualThreads);
@@ -38,7 +39,13 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
 
     @Override
     public void open(HttpServerRequest request) {
-        sockets.open(request, InstancePermissions.POLL, "containerInstanceArn", this::connect, this::opened, channels::abandoned);
+        sockets.open(
+                request,
+                InstancePermissions.POLL,
+                "containerInstanceArn",
+                this::connect,
+                this::opened,
+                channels::abandoned);
     }
 
     private Connected connect(HttpServerRequest request, Identity signer) {

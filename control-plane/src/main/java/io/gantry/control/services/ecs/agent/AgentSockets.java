@@ -1,18 +1,18 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.model.WorkerId;
+import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.HttpRequest;
-import io.gantry.control.aws.auth.Authorizer;
-import io.gantry.control.services.ecs.auth.InstancePermissions;
-import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
+import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -41,7 +41,11 @@ final class AgentSockets {
     private final Authentication authentication;
     private final ExecutorService virtualThreads;
 
-    AgentSockets(Vertx vertx, Authentication authentication, Authorizer authorizer, ExecutorService virtualThreads) {
+    AgentSockets(
+            Vertx vertx,
+            Authentication authentication,
+            Authorizer authorizer,
+            ExecutorService virtualThreads) {
         this.vertx = vertx;
         this.authorizer = authorizer;
         this.authentication = authentication;
@@ -61,7 +65,9 @@ final class AgentSockets {
      * @param abandoned called instead of {@code opened} if the agent leaves in the meantime
      */
     <T> void open(
-            HttpServerRequest request, String action, String parameter,
+            HttpServerRequest request,
+            String action,
+            String parameter,
             Preparation<T> preparation,
             BiConsumer<T, ServerWebSocket> opened,
             Consumer<T> abandoned) {
@@ -71,7 +77,11 @@ final class AgentSockets {
                     try {
                         HttpRequest received = HttpServer.received(request);
                         Identity agent = authentication.authenticate(received);
-                        authorizer.require(Caller.of(agent, received), scope -> InstancePermissions.of(scope, action, named(request.getParam(parameter))));
+                        authorizer.require(
+                                Caller.of(agent, received),
+                                scope ->
+                                        InstancePermissions.of(
+                                                scope, action, named(request.getParam(parameter))));
                         T prepared = preparation.prepare(request, agent);
                         context.runOnContext(go -> upgrade(request, prepared, opened, abandoned));
                     } catch (RuntimeException | AssertionError problem) {

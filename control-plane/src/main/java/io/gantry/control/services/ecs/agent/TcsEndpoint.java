@@ -6,14 +6,14 @@ import io.gantry.common.acs.TcsFrame;
 import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.acs.TcsMessage.HeartbeatMessage;
 import io.gantry.common.wire.Authentication;
-import io.gantry.control.aws.auth.Authorizer;
-import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
+import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.services.ecs.agent.Telemetry.Reporter;
+import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
@@ -40,7 +40,8 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
 
     public TcsEndpoint(
             Vertx vertx,
-            Authentication authentication, Authorizer authorizer,
+            Authentication authentication,
+            Authorizer authorizer,
             ExecutorService virtualThreads,
             Replica replica,
             Telemetry telemetry) {
@@ -56,7 +57,9 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
     @Override
     public void open(HttpServerRequest request) {
         sockets.open(
-                request, InstancePermissions.START_TELEMETRY, "containerInstance",
+                request,
+                InstancePermissions.START_TELEMETRY,
+                "containerInstance",
                 (upgrade, agent) ->
                         new Opened(reporter(upgrade, agent), HttpServer.received(upgrade)),
                 this::opened,

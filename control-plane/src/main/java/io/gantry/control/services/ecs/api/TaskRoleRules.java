@@ -1,8 +1,8 @@
 package io.gantry.control.services.ecs.api;
 
-import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Authorization;
+import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.kernel.log.Replica;
@@ -55,7 +55,7 @@ public final class TaskRoleRules implements Authorization {
 
     @Override
     public void check(Caller caller, String service, String operation, SdkPojo request) {
- Identity identity = caller.identity();
+        Identity identity = caller.identity();
         AssumedRole role = identity.role();
         if (role == null || service.equals("sts") || isOwnProtection(role, request)) {
             return;
@@ -65,7 +65,9 @@ public final class TaskRoleRules implements Authorization {
         }
         String resource = resource(identity, request);
         throw AccessDeniedException.builder()
-                .message("User: %1$s is not authorized to perform: %2$s on resource: %3$s because no identity-based policy allows the %2$s action".formatted(role.arn(), service + ':' + operation, resource))
+                .message(
+                        "User: %1$s is not authorized to perform: %2$s on resource: %3$s because no identity-based policy allows the %2$s action"
+                                .formatted(role.arn(), service + ':' + operation, resource))
                 .build();
     }
 

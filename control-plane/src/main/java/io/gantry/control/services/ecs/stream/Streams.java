@@ -1,14 +1,15 @@
 package io.gantry.control.services.ecs.stream;
 
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
+import io.gantry.common.model.WorkerId;
 import io.gantry.common.wire.Authentication;
-import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.Caller;
+import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.auth.Authorizer;
-import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.stream.StreamAsk.Kind;
 import io.vertx.core.MultiMap;
@@ -77,7 +78,8 @@ public final class Streams implements AutoCloseable {
 
     public Streams(
             Vertx vertx,
-            Authentication authentication, Authorizer authorizer,
+            Authentication authentication,
+            Authorizer authorizer,
             ExecutorService virtualThreads,
             Replica replica,
             Messenger messenger,
@@ -104,7 +106,8 @@ public final class Streams implements AutoCloseable {
     private void fromClient(Kind kind, HttpServerRequest request) {
         upgrades.open(
                 request,
-                caller -> authorizeAndCall(StreamAsk.of(kind, parameters(request.params())), caller),
+                caller ->
+                        authorizeAndCall(StreamAsk.of(kind, parameters(request.params())), caller),
                 this::splice,
                 worker -> worker.close(Splice.GOING_AWAY, "the client has left"));
     }
@@ -255,7 +258,11 @@ public final class Streams implements AutoCloseable {
                                 "StreamNotFoundException",
                                 "Nobody waits for this stream any more.");
                     }
-                    authorizer.require(caller, scope -> InstancePermissions.of(scope, InstancePermissions.POLL, waiting.worker()));
+                    authorizer.require(
+                            caller,
+                            scope ->
+                                    InstancePermissions.of(
+                                            scope, InstancePermissions.POLL, waiting.worker()));
                     return waiting.socket();
                 },
                 (waiting, worker) -> {

@@ -1,9 +1,8 @@
 package io.gantry.control.services.ecs.stream;
 
+import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.HttpRequest;
-import io.gantry.common.wire.Authentication;
-import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
 import io.gantry.control.http.HttpServer;
 import io.vertx.core.Context;
@@ -48,7 +47,9 @@ final class Upgrades {
                 () -> {
                     try {
                         HttpRequest received = HttpServer.received(request);
-                        T prepared = preparation.apply(Caller.of(authentication.authenticate(received), received));
+                        T prepared =
+                                preparation.apply(
+                                        Caller.of(authentication.authenticate(received), received));
                         context.runOnContext(
                                 go ->
                                         Peer.upgrade(

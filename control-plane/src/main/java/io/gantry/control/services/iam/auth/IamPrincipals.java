@@ -33,7 +33,16 @@ public final class IamPrincipals implements PrincipalSource {
             return null;
         }
         Resource<IamUser> user = IamState.USERS.find(IamState.of(root, key.account()), key.user());
-        return user == null ? null : new SigV4.Key(key.key().secret(), null, new KeyOwner(USER, key.account(), user.model().arn(key.account()), user.model().uniqueId()));
+        return user == null
+                ? null
+                : new SigV4.Key(
+                        key.key().secret(),
+                        null,
+                        new KeyOwner(
+                                USER,
+                                key.account(),
+                                user.model().arn(key.account()),
+                                user.model().uniqueId()));
     }
 
     @Override
@@ -66,14 +75,21 @@ public final class IamPrincipals implements PrincipalSource {
         }
         var limits = new ArrayList<PolicyDocument>();
         if (session.policy() != null) {
-            limits.add(policies.parse("the session's policy", session.policy(), PolicyDocument.Kind.IDENTITY));
+            limits.add(
+                    policies.parse(
+                            "the session's policy",
+                            session.policy(),
+                            PolicyDocument.Kind.IDENTITY));
         }
         for (String arn : session.policyArns()) {
             // A deleted policy must still limit the session.
             PolicyDocument managed = policies.managed(iam, account, arn);
             limits.add(managed == null ? new PolicyDocument(arn, List.of()) : managed);
         }
-        return Principal.of(assumed, session.roleId(), policies.of(iam, account, role.model()).withSession(limits))
+        return Principal.of(
+                        assumed,
+                        session.roleId(),
+                        policies.of(iam, account, role.model()).withSession(limits))
                 .withTags(role.tags())
                 .withKeys(session.conditionKeys());
     }

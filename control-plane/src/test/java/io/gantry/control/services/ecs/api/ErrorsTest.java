@@ -1,10 +1,10 @@
 package io.gantry.control.services.ecs.api;
 
-import io.gantry.common.wire.Caller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.services.ecs.api.Story.Call;
@@ -141,7 +141,13 @@ class ErrorsTest {
         var caller = new Identity("ASIA", "us-east-1", "ecs", role);
         var rules = new TaskRoleRules(chapter.office().log);
         SdkPojo request = Story.model(chapter.call());
-        assertThatThrownBy(() -> rules.check(new Caller(caller, _ -> null), "ecs", chapter.operation(), request))
+        assertThatThrownBy(
+                        () ->
+                                rules.check(
+                                        new Caller(caller, _ -> null),
+                                        "ecs",
+                                        chapter.operation(),
+                                        request))
                 .isInstanceOf(AccessDeniedException.class)
                 .hasMessageContaining("ecs:" + chapter.operation());
     }

@@ -10,6 +10,7 @@ import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.MemoryHttpClient;
+import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.kernel.live.LocalLiveStore;
 import io.gantry.control.kernel.log.LocalLog;
 import io.gantry.control.kernel.raft.Release;
@@ -109,7 +110,7 @@ final class Office {
                                 api.api().include(sessions.apis().getFirst()),
                                 sessions.apis().getLast(),
                                 new DeployApi(context).api(),
-                                new StsApi(log).api()),
+                                new StsApi(log, new Authorizer(log, time, List.of())).api()),
                         (_, _, code, _) -> codes.merge(code, 1, Integer::sum));
         this.ecs = client(EcsClient.builder(), "us-east-1", "AKIA");
         this.sts = client(StsClient.builder(), "us-east-1", "AKIA");

@@ -1,10 +1,10 @@
 package io.gantry.control.services.ecs.api;
 
-import io.gantry.common.wire.Caller;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.admin.World;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,8 @@ class TaskRoleRulesTest {
     }
 
     private void denied(Identity caller, String operation, SdkPojo request, String resource) {
-        assertThatThrownBy(() -> rules.check(new Caller(caller, _ -> null), "ecs", operation, request))
+        assertThatThrownBy(
+                        () -> rules.check(new Caller(caller, _ -> null), "ecs", operation, request))
                 .isInstanceOf(AccessDeniedException.class)
                 .hasMessage(
                         "User: arn:aws:sts::123456789012:assumed-role/app/%1$s is not authorized to perform: ecs:%2$s on resource: %3$s because no identity-based policy allows the ecs:%2$s action"
@@ -98,7 +99,8 @@ class TaskRoleRulesTest {
         assertThatCode(
                         () ->
                                 rules.check(
-                     new Caller(TASK, _ -> null), "sts",
+                                        new Caller(TASK, _ -> null),
+                                        "sts",
                                         "GetCallerIdentity",
                                         GetCallerIdentityRequest.builder().build()))
                 .doesNotThrowAnyException();

@@ -11,6 +11,7 @@ import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.admin.World;
+import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.metrics.Metrics;
@@ -89,7 +90,9 @@ final class Site implements AutoCloseable {
         streams =
                 new Streams(
                         vertx,
-anybody, new Authorizer(world.log, clock(), List.of()), virtualThreads,
+                        anybody,
+                        new Authorizer(world.log, clock(), List.of()),
+                        virtualThreads,
                         world.log,
                         (told, order) -> orders.add(order),
                         new Streams.Settings(
