@@ -19,7 +19,9 @@ import io.gantry.control.admin.MemberCalls;
 import io.gantry.control.admin.PeerClient;
 import io.gantry.control.admin.PlanCall;
 import io.gantry.control.admin.RegionalCall;
+import io.gantry.control.admin.RotateRootKey;
 import io.gantry.control.admin.SaveSnapshot;
+import io.gantry.control.admin.SecretsKeyCalls;
 import io.gantry.control.admin.TransferLeadership;
 import io.gantry.control.admin.Why;
 import io.gantry.control.aws.NodeContext;
@@ -37,9 +39,7 @@ import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.raft.RaftNode;
 import io.gantry.control.kernel.raft.Release;
-import io.gantry.control.kernel.state.Changes;
 import io.gantry.control.kernel.state.InstallationIdentity;
-import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.metrics.Metrics;
 import io.gantry.control.operator.OperatorApi;
@@ -133,9 +133,10 @@ public final class ControlPlane implements AutoCloseable {
                                 "gantry",
                                 self.host(),
                                 self.livePort(),
-                                LiveMembers.of(config, raft.membership().peers())));
+                                LiveMembers.of(config, raft.membership().peers()),
+                                tls));
         raft.addMembersListener(peers -> live.members(LiveMembers.of(config, peers)));
-        publishRootKey(raft, config);
+        RootKeyPublisher.start(raft, new RootCredentials(config.rootCredentials()));
 
         LoopThread leaderLoop = closing.on(new LoopThread("leader"));
         LoopThread patrolLoop = closing.on(new LoopThread("patrol"));
@@ -242,6 +243,12 @@ public final class ControlPlane implements AutoCloseable {
         Map<String, OperatorCall> operatorCalls =
                 operatorCalls(raft, peerClient, commands, ids, random);
         operatorCalls.putAll(new FaultCalls(raft, commands, apis, random).byName());
+        operatorCalls.putAll(new SecretsKeyCalls(context).byName());
+        operatorCalls.put(
+                "rotate-root-key",
+                new SensitiveCall(
+                        new RotateRootKey(raft, commands, random),
+                        Set.of("id", "replacedId", "graceSeconds")));
         operatorCalls.put(KeyPeers.CALL, new SensitiveCall(peerCalls.restrictCall(keys), Set.of()));
         Map<String, HttpServer.Upgrade> upgrades = new HashMap<>(streams.upgrades());
         upgrades.putAll(channels.upgrades());
@@ -374,37 +381,6 @@ public final class ControlPlane implements AutoCloseable {
                 Clock.system(),
                 joins,
                 Release.OWN);
-    }
-
-    /** Every node keeps the root key in its file, so that an operator finds it on any machine. */
-    private static void publishRootKey(RaftNode raft, ControlPlaneConfig config) {
-        var file = new RootCredentials(config.rootCredentials());
-        raft.addListener(
-                new Replica.Listener() {
-                    private boolean written;
-
-                    @Override
-                    public void applied(State state, Changes changes) {
-                        write(state);
-                    }
-
-                    @Override
-                    public void restored(State state) {
-                        write(state);
-                    }
-
-                    private void write(State state) {
-                        InstallationIdentity realm = state.realm();
-                        if (!written && realm != null) {
-                            written = true;
-                            Thread.ofVirtual().start(() -> file.write(realm.rootKey()));
-                        }
-                    }
-                });
-        InstallationIdentity known = raft.state().realm();
-        if (known != null) {
-            file.write(known.rootKey());
-        }
     }
 
     private static Authentication authentication(

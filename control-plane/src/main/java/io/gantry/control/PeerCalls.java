@@ -7,6 +7,7 @@ import io.gantry.control.admin.PeerClient;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.raft.RaftNode;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.RootKeys;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.operator.OperatorRefused;
@@ -110,8 +111,7 @@ final class PeerCalls {
 
     /** The operator API has verified the signature already. */
     private void authenticate(Identity caller) {
-        InstallationIdentity identity = raft.state().realm();
-        if (identity == null || !identity.rootKey().id().equals(caller.accessKey())) {
+        if (RootKeys.find(raft.state(), caller.accessKey(), System.currentTimeMillis()) == null) {
             throw OperatorRefused.denied("Only the root key may make the calls between nodes.");
         }
     }

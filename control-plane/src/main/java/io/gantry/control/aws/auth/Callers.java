@@ -16,6 +16,8 @@ import io.gantry.control.kernel.state.AccountKey;
 import io.gantry.control.kernel.state.AccountKeys;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
+import io.gantry.control.kernel.state.RootKeys;
 import io.gantry.control.kernel.state.State;
 import java.util.List;
 import java.util.Map;
@@ -70,11 +72,18 @@ public final class Callers implements SigV4.Keys {
             // Before the node has learned of the installation, nobody's key is wrong.
             throw unavailable("none has been found since this node began");
         }
-        if (realm.rootKey().id().equals(id)) {
-            return new SigV4.Key(realm.rootKey().secret(), null);
+        AccessKey root = RootKeys.find(state, id, clock.nowMillis());
+        if (root != null) {
+            return new SigV4.Key(root.secret(), null);
         }
         if (token != null && id.startsWith(RoleKeys.PREFIX)) {
-            return findTemporary(new TokenName(realm, id, token));
+            for (AccessKey issuer : RootKeys.valid(state, clock.nowMillis())) {
+                SigV4.Key key = findTemporary(new TokenName(realm.withRootKey(issuer), id, token));
+                if (key != null) {
+                    return key;
+                }
+            }
+            return null;
         }
         for (PrincipalSource source : sources) {
             SigV4.Key key = source.findKey(state, id);

@@ -7,6 +7,7 @@ import io.gantry.common.wire.RoleSession;
 import io.gantry.common.wire.SigV4;
 import io.gantry.common.wire.WireException;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -43,13 +44,26 @@ public final class RoleKeys {
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
     private final byte[] root;
+    private final byte[] idRoot;
 
-    private RoleKeys(byte[] root) {
+    private RoleKeys(byte[] root, byte[] idRoot) {
         this.root = root;
+        this.idRoot = idRoot;
     }
 
     public static RoleKeys of(InstallationIdentity realm) {
-        return new RoleKeys(realm.rootKey().secret().getBytes(StandardCharsets.UTF_8));
+        return of(realm, realm.rootKey());
+    }
+
+    /**
+     * Keys for a task whose credentials URL must survive rotations of the root key.
+     *
+     * @param atCreation the root key when the task was created
+     */
+    public static RoleKeys of(InstallationIdentity realm, AccessKey atCreation) {
+        return new RoleKeys(
+                realm.rootKey().secret().getBytes(StandardCharsets.UTF_8),
+                atCreation.secret().getBytes(StandardCharsets.UTF_8));
     }
 
     /**
@@ -116,7 +130,8 @@ public final class RoleKeys {
     private String credentialsId(AssumedRole role) {
         String name = role.taskArn() + (role.application() ? " application" : " execution");
         ByteBuffer code =
-                ByteBuffer.wrap(code("credentials id", name.getBytes(StandardCharsets.UTF_8)));
+                ByteBuffer.wrap(
+                        code(idRoot, "credentials id", name.getBytes(StandardCharsets.UTF_8)));
         long high = (code.getLong() & ~0xF000L) | 0x4000L;
         long low = (code.getLong() >>> 2) | Long.MIN_VALUE;
         return new UUID(high, low).toString();
@@ -182,7 +197,11 @@ public final class RoleKeys {
 
     /** A code of {@code text} that differs for each purpose. */
     private byte[] code(String purpose, byte[] text) {
-        byte[] key = hmac(root, ("Gantry role " + purpose).getBytes(StandardCharsets.UTF_8));
+        return code(root, purpose, text);
+    }
+
+    private static byte[] code(byte[] secret, String purpose, byte[] text) {
+        byte[] key = hmac(secret, ("Gantry role " + purpose).getBytes(StandardCharsets.UTF_8));
         return hmac(key, text);
     }
 

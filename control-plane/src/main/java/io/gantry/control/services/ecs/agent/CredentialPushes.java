@@ -20,6 +20,17 @@ final class CredentialPushes {
     static final Duration REFRESH = RoleKeys.LIFETIME.dividedBy(2);
 
     private final Map<TaskId, Long> sentMillis = new HashMap<>();
+    private String rootKeyId = "";
+
+    /** Makes all credentials due if another root key signs them now, and says whether it does. */
+    boolean resetIfRotated(String currentRootKeyId) {
+        if (currentRootKeyId.equals(rootKeyId)) {
+            return false;
+        }
+        rootKeyId = currentRootKeyId;
+        sentMillis.clear();
+        return true;
+    }
 
     void sent(TaskId task, long nowMillis) {
         sentMillis.put(task, nowMillis);

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +39,7 @@ public final class Sessions implements Replica.Listener {
     private final Set<WorkerId> touched = ConcurrentHashMap.newKeySet();
     private final Map<TaskId, WorkerId> touchedTasks = new ConcurrentHashMap<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final AtomicBoolean networksChanged = new AtomicBoolean();
+    private final AtomicBoolean allChanged = new AtomicBoolean();
     private volatile State lastApplied = State.EMPTY;
     private volatile int connections;
 
@@ -67,8 +68,9 @@ public final class Sessions implements Replica.Listener {
     @Override
     public void applied(State state, Changes changes) {
         note(changes);
-        if (NetworkUpdates.changed(lastApplied, state)) {
-            networksChanged.set(true);
+        if (NetworkUpdates.changed(lastApplied, state)
+                || !Objects.equals(lastApplied.realm(), state.realm())) {
+            allChanged.set(true);
             schedule();
         }
         lastApplied = state;
@@ -106,7 +108,7 @@ public final class Sessions implements Replica.Listener {
     private void lookAtTouched() {
         scheduled.set(false);
         var looking = new LinkedHashSet<WorkerSession>();
-        if (networksChanged.getAndSet(false)) {
+        if (allChanged.getAndSet(false)) {
             looking.addAll(sessions.values());
         }
         for (WorkerId worker : List.copyOf(touched)) {

@@ -27,14 +27,25 @@ record TaskRoles(@Nullable RoleCredentials application, @Nullable RoleCredential
     }
 
     /** Roles named when the task was run come before those of its definition. */
-    static TaskRoles of(InstallationIdentity realm, Task task, TaskDefinitionRow row, Instant now) {
+    static TaskRoles of(
+            InstallationIdentity realm,
+            Task task,
+            TaskDefinitionRow row,
+            RoleKeys keys,
+            Instant now) {
         TaskDefinition definition = row.definition();
         TaskOverride overrides = task.overrides();
         String application = overrides == null ? null : overrides.taskRoleArn();
         String execution = overrides == null ? null : overrides.executionRoleArn();
         return new TaskRoles(
-                issue(realm, task, either(application, definition.taskRoleArn()), true, now),
-                issue(realm, task, either(execution, definition.executionRoleArn()), false, now));
+                issue(realm, task, either(application, definition.taskRoleArn()), true, keys, now),
+                issue(
+                        realm,
+                        task,
+                        either(execution, definition.executionRoleArn()),
+                        false,
+                        keys,
+                        now));
     }
 
     private static @Nullable String either(@Nullable String first, @Nullable String second) {
@@ -46,6 +57,7 @@ record TaskRoles(@Nullable RoleCredentials application, @Nullable RoleCredential
             Task task,
             @Nullable String role,
             boolean application,
+            RoleKeys keys,
             Instant now) {
         if (role == null || role.isEmpty()) {
             return null;
@@ -62,6 +74,6 @@ record TaskRoles(@Nullable RoleCredentials application, @Nullable RoleCredential
                                         given == null ? "role/" + role : given.resource())
                                 .toString();
         var assumed = new AssumedRole(arn, new Payloads(realm).arn(task), application);
-        return RoleKeys.of(realm).issue(assumed, now);
+        return keys.issue(assumed, now);
     }
 }

@@ -17,7 +17,10 @@ import io.gantry.common.model.Arn;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Timers;
+import io.gantry.control.aws.auth.RoleKeys;
 import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.RootKeys;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ReconcileWorker;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -223,6 +226,9 @@ final class WorkerSession {
         if (network != null) {
             agent.send(network);
         }
+        if (pushes.resetIfRotated(Check.present(state.realm(), "realm").rootKey().id())) {
+            complete = false;
+        }
         List<Task> alive = complete ? List.of() : states.alive().toList();
         if (!complete) {
             orders.touchAll(alive);
@@ -269,11 +275,13 @@ final class WorkerSession {
     }
 
     private TaskRoles roles(ClusterState state, Task task) {
+        InstallationIdentity identity = Check.present(state.realm(), "realm");
         return TaskRoles.of(
-                Check.present(state.realm(), "realm"),
+                identity,
                 task,
                 Check.present(
                         state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition()),
+                RoleKeys.of(identity, RootKeys.at(state.state(), task.times().createdAt())),
                 context.clock().now());
     }
 

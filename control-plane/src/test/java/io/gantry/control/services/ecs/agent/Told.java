@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.check.Check;
+import io.gantry.control.aws.auth.RoleKeys;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -17,7 +18,7 @@ public final class Told {
     public static AcsTask of(ClusterState state, Task task) {
         InstallationIdentity realm = Check.present(state.realm(), "realm");
         var row = Check.present(state.taskDefinitions().get(task.taskDefinition()), task);
-        TaskRoles roles = TaskRoles.of(realm, task, row, Instant.EPOCH);
+        TaskRoles roles = TaskRoles.of(realm, task, row, RoleKeys.of(realm), Instant.EPOCH);
         return new Payloads(realm)
                 .run(task, LogDefaults.of(state, realm, row), state.imageDigests(task))
                 .withCredentials(named(roles.application()), named(roles.execution()));

@@ -24,8 +24,12 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.SigV4;
 import io.gantry.control.admin.World;
+import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.auth.RoleKeys;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.RootKeys;
 import io.gantry.control.services.ecs.core.command.DefinitionCommand;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
@@ -464,6 +468,39 @@ class WorkerSessionTest {
         world.observe(task, Status.STOPPED);
         live(session, RoleKeys.LIFETIME);
         assertThat(pushes()).hasSize(2);
+    }
+
+    @Test
+    void rotatingTheRootKeyReplacesCredentialsAtOnceUnderTheirOldIds() {
+        world.log.apply(new Command.RaiseLevel(2));
+        open();
+        world.run(worker, withRoles(), null);
+        world.time.settle();
+        AcsTask told = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
+        RoleCredentials old = told.roleCredentials();
+        var callers = new Callers(world.log, world.time, List.of());
+        String rootId = world.log.state().realm().rootKey().id();
+
+        for (String next : List.of("AKIASECOND", "AKIATHIRD")) {
+            agent.received.clear();
+            var key = new InstallationIdentity.AccessKey(next, "secret of " + next);
+            world.log.apply(new RootKeys.Rotate(rootId, key, 10_000));
+            rootId = next;
+            world.time.settle();
+            assertThat(pushes())
+                    .extracting(push -> push.roleCredentials().credentialsId())
+                    .containsExactly(
+                            old.credentialsId(), told.executionRoleCredentials().credentialsId());
+        }
+
+        RoleCredentials fresh = pushes().getFirst().roleCredentials();
+        assertThat(callers.find(old.accessKeyId(), old.sessionToken())).isNotNull();
+        assertThat(callers.find("AKIASECOND", null)).isNotNull();
+        world.time.advance(Duration.ofSeconds(10));
+        assertThat(callers.find(old.accessKeyId(), old.sessionToken())).isNull();
+        assertThat(callers.find("AKIASECOND", null)).isNull();
+        assertThat(callers.find(fresh.accessKeyId(), fresh.sessionToken()).secret())
+                .isEqualTo(fresh.secretAccessKey());
     }
 
     @Test
