@@ -158,7 +158,8 @@ class KeyRotationTest {
                                 count++;
                             } while (!rotated.get() && count < 500);
                             return count;
-                        });
+                        },
+                        task -> Thread.ofPlatform().start(task));
         Result result = keys(FIRST_KEY, "rotate-secrets");
         rotated.set(true);
         assertThat(result.status()).as(result.output()).isZero();
