@@ -38,7 +38,8 @@ final class FrontEnd {
     private final Clock clock;
     private final Timers timers;
     private final List<URI> endpoints;
-    private int current;
+    private Runnable revoked = () -> {};
+private int current;
 
     FrontEnd(
             Transport transport,
@@ -53,7 +54,10 @@ final class FrontEnd {
         this.endpoints = endpoints;
     }
 
-    URI current() {
+    /** Sets what runs on the loop when a call shows that the worker's key was revoked. */
+void onRevoked(Runnable action) { revoked = action; }
+
+URI current() {
         return endpoints.get(current);
     }
 
@@ -116,6 +120,7 @@ final class FrontEnd {
             avoid(endpoint);
             return new Answer.Unavailable(endpoint + ": " + code + ": " + message);
         }
-        return new Answer.Refused(code, message);
+        if (message.equals(WorkerRevocation.MESSAGE)) { revoked.run(); }
+return new Answer.Refused(code, message);
     }
 }

@@ -1,0 +1,36 @@
+package io.gantry.control.services.ecs.auth;
+
+import io.gantry.common.wire.Authorization;
+import io.gantry.common.wire.Caller;
+import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.aws.auth.Callers;
+import io.gantry.control.aws.core.WorkerKey;
+import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.kernel.state.State;
+import software.amazon.awssdk.core.SdkPojo;
+
+/**
+ * Authorizes the operations that workers call. AWS declares them on a cluster or on nothing, which
+ * cannot tell one worker from another, so {@link WorkerScope} says what a request concerns.
+ *
+ * @param others authorizes all other callers
+ */
+public record WorkerAuthorization(Replica replica, Authorizer authorizer, Authorization others) implements Authorization {
+    @Override
+    public void check(Caller caller, String service, String operation, SdkPojo request) {
+        if (!WorkerPrincipals.isWorker(caller.identity())) {
+            others.check(caller, service, operation, request);
+            return;
+        }
+        if (WorkerScope.reportsUnknownTask(replica.state(), request)) {
+            // Such a report is acknowledged, so this node must not merely be behind.
+            Callers.currentState(replica, "this node may not know all tasks");
+        }
+        authorizer.require(caller, _ -> {
+            State root = replica.state();
+            WorkerKey key = root.get(WorkerKey.TABLE, caller.identity().accessKey());
+            boolean own = key != null && new WorkerScope(root, key, caller.identity().region()).covers(request);
+            return List.of(Permission.of(service + ':' + operation, WorkerScope.subject(request)).with(WorkerPrincipals.OWN, Boolean.toString(own)));
+        });
+    }
+}
