@@ -1,5 +1,7 @@
 package io.gantry.control;
 
+import io.gantry.control.services.ecs.auth.ExecutionRoleLifetime;
+import io.gantry.control.services.ecs.auth.WorkerPrincipals;
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Authorization;
@@ -66,7 +68,7 @@ public final class Modules implements Schema.Source {
 
     /** The kinds of principal other than accounts themselves. */
     public static List<PrincipalSource> principals() {
-        return List.of(new IamPrincipals(), new TaskPrincipals());
+        return List.of(new IamPrincipals(), new WorkerPrincipals(), new ExecutionRoleLifetime(new TaskPrincipals()));
     }
 
     /** The permissions that the operations of all modules need. */
@@ -79,9 +81,8 @@ public final class Modules implements Schema.Source {
     /** Authorizes the operations of all modules. */
     public static Authorization authorization(NodeContext node, List<ServiceModule> modules) {
         Permissions permissions = permissions(modules);
-        Authorization declared =
-                new Authorizer(node.replica(), node.clock(), principals())
-                        .forOperations(permissions);
+        var authorizer = new Authorizer(node.replica(), node.clock(), principals());
+Authorization declared = new WorkerAuthorization(node.replica(), authorizer, authorizer.forOperations(permissions));
         var tasks = new TaskRoleRules(node.replica());
         return (caller, service, operation, request) -> {
             AssumedRole role = caller.identity().role();

@@ -1,5 +1,6 @@
 package io.gantry.launcher;
 
+import java.nio.file.Path;
 import com.sun.management.OperatingSystemMXBean;
 import io.gantry.common.config.Settings;
 import io.gantry.launcher.Member.Kind;
@@ -276,7 +277,7 @@ record Installation(
                         endpoints,
                         region,
                         zone(worker),
-                        quoted(layout.credentials(controlPlane().getFirst()).toString()),
+                        quoted(credentialsOf(worker).toString()),
                         engineName(),
                         machine.getAvailableProcessors() * 1_024 / workers,
                         (machine.getTotalMemorySize() >> 20) / workers,
@@ -287,7 +288,13 @@ record Installation(
                         quoted(layout.clockOffset(worker).toString()));
     }
 
-    private String networkSettings(Member worker) {
+    /** A worker uses the root key until "gantry up" has created its own. */
+private Path credentialsOf(Member worker) {
+Path own = layout.workerCredentials(worker);
+return Files.exists(own) ? own : layout.credentials(controlPlane().getFirst());
+}
+
+private String networkSettings(Member worker) {
         return """
   awsvpc: auto
   tunnel-address: %s

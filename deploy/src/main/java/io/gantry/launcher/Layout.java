@@ -33,7 +33,9 @@ record Layout(Path home) {
         return data(node).resolve("root-credentials");
     }
 
-    Path logs() {
+    Path workerCredentials(Member worker) { return data(worker).resolve("credentials"); }
+
+Path logs() {
         return home.resolve("logs");
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.launcher;
 
+import java.util.stream.Stream;
 import io.gantry.worker.network.HostNetwork;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -42,9 +43,10 @@ final class Startup {
         // Workers join it; it does no harm to ask for one that is there.
         var cluster = CreateClusterRequest.builder().clusterName(Sample.CLUSTER).build();
         session.api().call(cluster, CreateClusterResponse.class);
-        start(stopped.stream().filter(member -> !member.isNode()).toList());
-        int expected = installation.workers();
-        await(installation.members(), "to connect", () -> connectedWorkers() >= expected);
+        List<Member> workers = new WorkerIdentities(session, progress).provide();
+start(workers.stream().filter(worker -> supervisor.find(worker) == null).toList());
+int expected = workers.size();
+await(Stream.concat(nodes.stream(), workers.stream()).toList(), "to connect", () -> connectedWorkers() >= expected);
         progress.done(
                 "%d workers connected, engine: %s".formatted(expected, installation.engineName()));
         String obstacle = expected == 0 ? null : HostNetwork.obstacle();

@@ -15,7 +15,17 @@ final class WorkerEndpoints {
     static void follow(Installation installation, Supervisor supervisor, Progress progress) {
         List<Member> running = supervisor.running(installation.workerMembers());
         for (Member worker : running) {
-            ProcessId process = supervisor.find(worker);
+            stop(supervisor, worker);
+supervisor.start(worker);
+        }
+        if (!running.isEmpty()) {
+            progress.done(Startup.names(running) + " started anew with the new nodes, tasks kept");
+        }
+    }
+
+/** Stops a worker if it runs; its tasks go on. */
+static void stop(Supervisor supervisor, Member worker) {
+ProcessId process = supervisor.find(worker);
             if (process != null) {
                 process.terminate();
                 if (Patience.await(LIMIT, () -> process.runs() ? null : "ended") == null) {
@@ -23,10 +33,5 @@ final class WorkerEndpoints {
                     Patience.await(LIMIT, () -> process.runs() ? null : "ended");
                 }
             }
-            supervisor.start(worker);
-        }
-        if (!running.isEmpty()) {
-            progress.done(Startup.names(running) + " started anew with the new nodes, tasks kept");
-        }
-    }
+            }
 }

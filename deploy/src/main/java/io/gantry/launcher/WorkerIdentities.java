@@ -1,5 +1,8 @@
 package io.gantry.launcher;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import io.gantry.common.config.Settings;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.disk.WholeFile;

@@ -1,5 +1,6 @@
 package io.gantry.launcher;
 
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;

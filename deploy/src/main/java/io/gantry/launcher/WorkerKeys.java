@@ -1,5 +1,6 @@
 package io.gantry.launcher;
 
+import java.util.List;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import tools.jackson.databind.JsonNode;

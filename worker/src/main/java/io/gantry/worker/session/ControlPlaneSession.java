@@ -1,5 +1,6 @@
 package io.gantry.worker.session;
 
+import io.gantry.common.acs.AcsTask;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.worker.core.TaskReport;

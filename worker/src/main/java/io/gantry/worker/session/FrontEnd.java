@@ -1,5 +1,6 @@
 package io.gantry.worker.session;
 
+import io.gantry.common.acs.WorkerRevocation;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;

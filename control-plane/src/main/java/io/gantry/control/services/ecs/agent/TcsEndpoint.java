@@ -1,5 +1,7 @@
 package io.gantry.control.services.ecs.agent;
 
+import io.gantry.common.acs.WorkerRevocation;
+import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.common.acs.MalformedMessageException;
 import io.gantry.common.acs.TcsCodec;
 import io.gantry.common.acs.TcsFrame;
@@ -52,7 +54,7 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
         this.telemetry = telemetry;
     }
 
-    private record Opened(Reporter agent, HttpRequest upgrade) {}
+    private record Opened(Reporter agent, String accessKeyId, HttpRequest upgrade) {}
 
     @Override
     public void open(HttpServerRequest request) {
@@ -61,7 +63,7 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
                 InstancePermissions.START_TELEMETRY,
                 "containerInstance",
                 (upgrade, agent) ->
-                        new Opened(reporter(upgrade, agent), HttpServer.received(upgrade)),
+                        new Opened(reporter(upgrade, agent), agent.accessKey(), HttpServer.received(upgrade)),
                 this::opened,
                 left -> {});
     }
@@ -80,7 +82,8 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
                 socket,
                 frame -> {
                     try {
-                        TcsMessage message = authenticated(opened.upgrade, frame);
+                        rejectRevoked(opened.accessKeyId());
+TcsMessage message = authenticated(opened.upgrade, frame);
                         TcsMessage answer =
                                 message == null ? null : telemetry.answer(opened.agent(), message);
                         if (answer != null) {
@@ -96,7 +99,13 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
                 });
     }
 
-    private static void beat(ServerWebSocket socket) {
+    /** Frames need no signature, so a revocation is checked for each. */
+private void rejectRevoked(String accessKeyId) {
+WorkerKey key = replica.state().get(WorkerKey.TABLE, accessKeyId);
+if (key != null && key.revoked()) { throw new WireException(WireException.Kind.UNKNOWN_CLIENT, WorkerRevocation.MESSAGE); }
+}
+
+private static void beat(ServerWebSocket socket) {
         if (!socket.isClosed()) {
             var _ = socket.writeTextMessage(HEARTBEAT);
         }

@@ -61,7 +61,7 @@ public final class Telemetry {
     public @Nullable TcsMessage answer(Reporter from, TcsMessage message) {
         return switch (message) {
             case PublishMetricsRequest metrics -> {
-                keep(metrics.taskMetrics());
+                keep(from, metrics.taskMetrics());
                 yield new AckPublishMetric("ok");
             }
             case PublishHealthRequest health -> {
@@ -77,12 +77,11 @@ public final class Telemetry {
         };
     }
 
-    private void keep(List<TaskMetric> metrics) {
+    private void keep(Reporter from, List<TaskMetric> metrics) {
+WorkerStates states = WorkerStates.of(replica.state().in(from.namespace()), from.worker());
         Map<TaskId, Utilisation> used = new HashMap<>();
         for (TaskMetric metric : metrics) {
-            TaskId task = WorkerSession.taskId(metric.taskArn());
-            if (task != null) {
-                used.put(task, utilisation(metric.containerMetrics()));
+            TaskId id = WorkerSession.taskId(metric.taskArn()); Task task = id == null ? null : states.find(id); if (task != null && task.worker().equals(from.worker())) { used.put(task.id(), utilisation(metric.containerMetrics()));
             }
         }
         if (!used.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.auth;
 
+import java.util.Map;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.wire.AssumedRole;
@@ -39,6 +40,6 @@ public record ExecutionRoleLifetime(PrincipalSource tasks) implements PrincipalS
         }
         Worker worker = task == null ? null : state.get(EcsTables.WORKERS, task.worker());
         boolean registered = worker != null && worker.status() != Worker.Status.INACTIVE;
-        return found.limitedBy(new Principal(found.arn() + " (whose task has stopped)", found.account(), registered ? LAST_LINES : Principal.NO_POLICIES, Map.of(), null));
+        return found.limitedBy(new Principal(found.arn() + " (whose task has stopped)", found.account(), registered ? LAST_LINES : PolicySet., Map.of(), null));
     }
 }

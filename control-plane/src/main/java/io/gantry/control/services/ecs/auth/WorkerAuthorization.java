@@ -1,5 +1,7 @@
 package io.gantry.control.services.ecs.auth;
 
+import io.gantry.control.kernel.log.Replica;
+import java.util.List;
 import io.gantry.common.wire.Authorization;
 import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.auth.Authorizer;

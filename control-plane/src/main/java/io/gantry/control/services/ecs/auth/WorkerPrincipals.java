@@ -1,5 +1,7 @@
 package io.gantry.control.services.ecs.auth;
 
+import java.util.List;
+import java.util.Map;
 import io.gantry.common.acs.WorkerRevocation;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.KeyOwner;

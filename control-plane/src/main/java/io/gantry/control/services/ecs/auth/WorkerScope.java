@@ -1,5 +1,7 @@
 package io.gantry.control.services.ecs.auth;
 
+import java.util.List;
+import java.util.Map;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.common.model.SecretReference;

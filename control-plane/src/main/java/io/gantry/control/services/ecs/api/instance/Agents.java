@@ -141,7 +141,7 @@ public final class Agents {
     }
 
     /** The id at the end of a task's name; null if it is none of ours. */
-    private static @Nullable TaskId task(@Nullable String given) {
+    public static @Nullable TaskId task(@Nullable String given) {
         if (given == null) {
             return null;
         }

@@ -1,5 +1,7 @@
 package io.gantry.control.services.ecs.api.instance;
 
+import io.gantry.control.aws.core.WorkerKey;
+import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.kernel.state.Reply;
@@ -51,7 +53,7 @@ public final class ContainerInstances {
     }
 
     public RegisterContainerInstanceResponse register(
-            AgentModel.RegisterContainerInstanceRequest registering) {
+            AgentModel.RegisterContainerInstanceRequest registering, String accessKeyId) {
         RegisterContainerInstanceRequest request = registering.modelled();
         ApiErrors.checkModel(request, ApiErrors::invalid);
         ClusterState state = quorum.fresh();
@@ -59,9 +61,7 @@ public final class ContainerInstances {
         String cluster = refs.cluster(state, request.cluster()).name();
         Registration registration = Registration.of(request);
         WorkerId known = known(refs, cluster, request.containerInstanceArn());
-        Reply reply =
-                quorum.accept(
-                        new InstanceCommand.RegisterWorker(
+        var command = new InstanceCommand.RegisterWorker(
                                 known == null ? context.ids().worker() : known,
                                 known != null,
                                 cluster,
@@ -70,7 +70,9 @@ public final class ContainerInstances {
                                 registration.resources(),
                                 registration.reservedPorts(),
                                 registering.clientToken(),
-                                registration.gpus()));
+                                registration.gpus());
+boolean ownKey = state.state().get(WorkerKey.TABLE, accessKeyId) != null;
+Reply reply = quorum.accept(ownKey ? new WorkerKeyCommand.Register(accessKeyId, command) : command);
         if (!(reply instanceof EcsReply.WorkerRegistered(WorkerId id))) {
             throw new IllegalStateException("unexpected reply " + reply);
         }
