@@ -1,7 +1,5 @@
 package io.gantry.control;
 
-import io.gantry.control.services.ecs.auth.ExecutionRoleLifetime;
-import io.gantry.control.services.ecs.auth.WorkerPrincipals;
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Authorization;
@@ -20,7 +18,10 @@ import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.TaskRoleRules;
 import io.gantry.control.services.ecs.api.instance.Ec2Instances;
+import io.gantry.control.services.ecs.auth.ExecutionRoleLifetime;
 import io.gantry.control.services.ecs.auth.TaskPrincipals;
+import io.gantry.control.services.ecs.auth.WorkerAuthorization;
+import io.gantry.control.services.ecs.auth.WorkerPrincipals;
 import io.gantry.control.services.ecs.core.transition.EcsState;
 import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.core.IamState;
@@ -68,7 +69,10 @@ public final class Modules implements Schema.Source {
 
     /** The kinds of principal other than accounts themselves. */
     public static List<PrincipalSource> principals() {
-        return List.of(new IamPrincipals(), new WorkerPrincipals(), new ExecutionRoleLifetime(new TaskPrincipals()));
+        return List.of(
+                new IamPrincipals(),
+                new WorkerPrincipals(),
+                new ExecutionRoleLifetime(new TaskPrincipals()));
     }
 
     /** The permissions that the operations of all modules need. */
@@ -82,7 +86,9 @@ public final class Modules implements Schema.Source {
     public static Authorization authorization(NodeContext node, List<ServiceModule> modules) {
         Permissions permissions = permissions(modules);
         var authorizer = new Authorizer(node.replica(), node.clock(), principals());
-Authorization declared = new WorkerAuthorization(node.replica(), authorizer, authorizer.forOperations(permissions));
+        Authorization declared =
+                new WorkerAuthorization(
+                        node.replica(), authorizer, authorizer.forOperations(permissions));
         var tasks = new TaskRoleRules(node.replica());
         return (caller, service, operation, request) -> {
             AssumedRole role = caller.identity().role();

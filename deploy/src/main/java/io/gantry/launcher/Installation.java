@@ -1,11 +1,11 @@
 package io.gantry.launcher;
 
-import java.nio.file.Path;
 import com.sun.management.OperatingSystemMXBean;
 import io.gantry.common.config.Settings;
 import io.gantry.launcher.Member.Kind;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -289,12 +289,12 @@ record Installation(
     }
 
     /** A worker uses the root key until "gantry up" has created its own. */
-private Path credentialsOf(Member worker) {
-Path own = layout.workerCredentials(worker);
-return Files.exists(own) ? own : layout.credentials(controlPlane().getFirst());
-}
+    private Path credentialsOf(Member worker) {
+        Path own = layout.workerCredentials(worker);
+        return Files.exists(own) ? own : layout.credentials(controlPlane().getFirst());
+    }
 
-private String networkSettings(Member worker) {
+    private String networkSettings(Member worker) {
         return """
   awsvpc: auto
   tunnel-address: %s

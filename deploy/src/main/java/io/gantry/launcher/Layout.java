@@ -33,9 +33,11 @@ record Layout(Path home) {
         return data(node).resolve("root-credentials");
     }
 
-    Path workerCredentials(Member worker) { return data(worker).resolve("credentials"); }
+    Path workerCredentials(Member worker) {
+        return data(worker).resolve("credentials");
+    }
 
-Path logs() {
+    Path logs() {
         return home.resolve("logs");
     }
 

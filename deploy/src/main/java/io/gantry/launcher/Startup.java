@@ -1,11 +1,11 @@
 package io.gantry.launcher;
 
-import java.util.stream.Stream;
 import io.gantry.worker.network.HostNetwork;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.model.CreateClusterRequest;
 import software.amazon.awssdk.services.ecs.model.CreateClusterResponse;
 
@@ -44,9 +44,12 @@ final class Startup {
         var cluster = CreateClusterRequest.builder().clusterName(Sample.CLUSTER).build();
         session.api().call(cluster, CreateClusterResponse.class);
         List<Member> workers = new WorkerIdentities(session, progress).provide();
-start(workers.stream().filter(worker -> supervisor.find(worker) == null).toList());
-int expected = workers.size();
-await(Stream.concat(nodes.stream(), workers.stream()).toList(), "to connect", () -> connectedWorkers() >= expected);
+        start(workers.stream().filter(worker -> supervisor.find(worker) == null).toList());
+        int expected = workers.size();
+        await(
+                Stream.concat(nodes.stream(), workers.stream()).toList(),
+                "to connect",
+                () -> connectedWorkers() >= expected);
         progress.done(
                 "%d workers connected, engine: %s".formatted(expected, installation.engineName()));
         String obstacle = expected == 0 ? null : HostNetwork.obstacle();

@@ -16,22 +16,22 @@ final class WorkerEndpoints {
         List<Member> running = supervisor.running(installation.workerMembers());
         for (Member worker : running) {
             stop(supervisor, worker);
-supervisor.start(worker);
+            supervisor.start(worker);
         }
         if (!running.isEmpty()) {
             progress.done(Startup.names(running) + " started anew with the new nodes, tasks kept");
         }
     }
 
-/** Stops a worker if it runs; its tasks go on. */
-static void stop(Supervisor supervisor, Member worker) {
-ProcessId process = supervisor.find(worker);
-            if (process != null) {
-                process.terminate();
-                if (Patience.await(LIMIT, () -> process.runs() ? null : "ended") == null) {
-                    process.kill();
-                    Patience.await(LIMIT, () -> process.runs() ? null : "ended");
-                }
+    /** Stops a worker if it runs; its tasks go on. */
+    static void stop(Supervisor supervisor, Member worker) {
+        ProcessId process = supervisor.find(worker);
+        if (process != null) {
+            process.terminate();
+            if (Patience.await(LIMIT, () -> process.runs() ? null : "ended") == null) {
+                process.kill();
+                Patience.await(LIMIT, () -> process.runs() ? null : "ended");
             }
-            }
+        }
+    }
 }

@@ -1,8 +1,5 @@
 package io.gantry.launcher;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import io.gantry.common.config.Settings;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.disk.WholeFile;
@@ -14,6 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,8 @@ final class WorkerIdentities {
     }
 
     /**
-     * Creates the missing keys. A running worker that needs one is stopped, which its tasks survive.
+     * Creates the missing keys. A running worker that needs one is stopped, which its tasks
+     * survive.
      *
      * @return the workers that should run: all but the revoked ones
      */
@@ -43,7 +44,8 @@ final class WorkerIdentities {
             return workers;
         }
         if (Patience.await(TIMEOUT, this::supportsKeys) != Support.YES) {
-            progress.done("workers get keys of their own at the first \"gantry up\" after all nodes are upgraded");
+            progress.done(
+                    "workers get keys of their own at the first \"gantry up\" after all nodes are upgraded");
             return workers;
         }
         List<WorkerKeys.Key> known = new WorkerKeys(session.api()).list();
@@ -56,7 +58,10 @@ final class WorkerIdentities {
         return valid;
     }
 
-    private enum Support { YES, NO }
+    private enum Support {
+        YES,
+        NO
+    }
 
     /** Null while the leader has yet to raise the feature level. */
     private @Nullable Support supportsKeys() {
@@ -77,14 +82,29 @@ final class WorkerIdentities {
         Settings settings = Settings.of(layout.config(worker), Map.of());
         Path own = layout.workerCredentials(worker);
         Path used = settings.path("CREDENTIALS_FILE", own);
-        boolean root = session.installation().controlPlane().stream().map(layout::credentials).anyMatch(used::equals);
+        boolean root =
+                session.installation().controlPlane().stream()
+                        .map(layout::credentials)
+                        .anyMatch(used::equals);
         if (settings.isSet("ACCESS_KEY_ID") || !(root || used.equals(own))) {
             return true;
         }
         Credentials present = Credentials.read(own);
-        WorkerKeys.Key key = present == null ? null : known.stream().filter(each -> each.id().equals(present.accessKey())).findFirst().orElse(null);
+        WorkerKeys.Key key =
+                present == null
+                        ? null
+                        : known.stream()
+                                .filter(each -> each.id().equals(present.accessKey()))
+                                .findFirst()
+                                .orElse(null);
         if (key != null && key.revoked()) {
-            progress.done("%s was %s; to make it a new worker, run \"gantry kill %s\", delete %s and run \"gantry up\"".formatted(worker.name(), key.status(), worker.name(), layout.data(worker)));
+            progress.done(
+                    "%s was %s; to make it a new worker, run \"gantry kill %s\", delete %s and run \"gantry up\""
+                            .formatted(
+                                    worker.name(),
+                                    key.status(),
+                                    worker.name(),
+                                    layout.data(worker)));
             return false;
         }
         // A key that the control plane does not know is older or newer than a restored snapshot.
@@ -109,12 +129,16 @@ final class WorkerIdentities {
     private String create(Member worker, Settings settings) {
         String cluster = settings.text("CLUSTER", Sample.CLUSTER);
         Remote remote = session.remote().in(settings.text("REGION", session.region()));
-        String instance = registeredArn(settings.path("DATA_DIR", layout.data(worker)).resolve("journal"), cluster);
+        String instance =
+                registeredArn(
+                        settings.path("DATA_DIR", layout.data(worker)).resolve("journal"), cluster);
         if (!instance.isEmpty() && !remote.reader().workerArns(cluster).contains(instance)) {
             instance = "";
         }
         // The settings of these workers are the operator's, so they may name other accounts.
-        return HEADER + new WorkerKeys(remote.api()).create(new WorkerKeys.Request(worker.name(), "", cluster, instance, true));
+        return HEADER
+                + new WorkerKeys(remote.api())
+                        .create(new WorkerKeys.Request(worker.name(), "", cluster, instance, true));
     }
 
     private static String registeredArn(Path directory, String cluster) {

@@ -1,8 +1,8 @@
 package io.gantry.launcher;
 
-import java.util.List;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -15,13 +15,23 @@ record WorkerKeys(ApiClient api) {
      *
      * @param instance the id of its container instance; empty until it has registered
      */
-    record Key(String id, String name, String account, String region, String cluster, String instance, long revokedAtMillis) {
+    record Key(
+            String id,
+            String name,
+            String account,
+            String region,
+            String cluster,
+            String instance,
+            long revokedAtMillis) {
         boolean revoked() {
             return revokedAtMillis != 0;
         }
 
         String status() {
-            return revoked() ? "revoked at " + Instant.ofEpochMilli(revokedAtMillis).truncatedTo(ChronoUnit.SECONDS) : "valid";
+            return revoked()
+                    ? "revoked at "
+                            + Instant.ofEpochMilli(revokedAtMillis).truncatedTo(ChronoUnit.SECONDS)
+                    : "valid";
         }
     }
 
@@ -31,20 +41,38 @@ record WorkerKeys(ApiClient api) {
      * @param account empty for the installation's own
      * @param instance the ARN or id of a worker that is registered already, or empty
      */
-    record Request(String name, String account, String cluster, String instance, boolean otherAccounts) {}
+    record Request(
+            String name, String account, String cluster, String instance, boolean otherAccounts) {}
 
     /** Creates a key, and returns it as the text of a credentials file. */
     String create(Request request) {
-        JsonNode key = api.operate("create-worker-key", object().put("name", request.name()).put("account", request.account())
-                .put("cluster", StatusReport.shortName(request.cluster())).put("instance", StatusReport.shortName(request.instance()))
-                .put("otherAccounts", request.otherAccounts()));
-        return "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n".formatted(key.path("id").asString(), key.path("secret").asString());
+        JsonNode key =
+                api.operate(
+                        "create-worker-key",
+                        object().put("name", request.name())
+                                .put("account", request.account())
+                                .put("cluster", StatusReport.shortName(request.cluster()))
+                                .put("instance", StatusReport.shortName(request.instance()))
+                                .put("otherAccounts", request.otherAccounts()));
+        return "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
+                .formatted(key.path("id").asString(), key.path("secret").asString());
     }
 
     List<Key> list() {
-        return api.operate("list-worker-keys", object()).path("keys").valueStream().map(key -> new Key(
-                key.path("id").asString(), key.path("name").asString(), key.path("account").asString(), key.path("region").asString(),
-                key.path("cluster").asString(), key.path("instance").asString(), key.path("revokedAtMillis").asLong())).toList();
+        return api.operate("list-worker-keys", object())
+                .path("keys")
+                .valueStream()
+                .map(
+                        key ->
+                                new Key(
+                                        key.path("id").asString(),
+                                        key.path("name").asString(),
+                                        key.path("account").asString(),
+                                        key.path("region").asString(),
+                                        key.path("cluster").asString(),
+                                        key.path("instance").asString(),
+                                        key.path("revokedAtMillis").asLong()))
+                .toList();
     }
 
     void revoke(Key key) {

@@ -12,7 +12,14 @@ import software.amazon.awssdk.services.ecs.model.ContainerInstance;
 import software.amazon.awssdk.services.ecs.model.DescribeContainerInstancesResponse;
 
 /** Lists workers. */
-@Command(name = "workers", description = "List the workers of a cluster, or manage their keys.", subcommands = {WorkerKeyCommands.Create.class, WorkerKeyCommands.ListKeys.class, WorkerKeyCommands.Revoke.class})
+@Command(
+        name = "workers",
+        description = "List the workers of a cluster, or manage their keys.",
+        subcommands = {
+            WorkerKeyCommands.Create.class,
+            WorkerKeyCommands.ListKeys.class,
+            WorkerKeyCommands.Revoke.class
+        })
 final class WorkersCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();
 
@@ -21,7 +28,8 @@ final class WorkersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Remote plane = remote.open(); List<ContainerInstance> workers = plane.reader().workers(remote.cluster());
+        Remote plane = remote.open();
+        List<ContainerInstance> workers = plane.reader().workers(remote.cluster());
         if (json) {
             var reply =
                     DescribeContainerInstancesResponse.builder()
@@ -43,15 +51,33 @@ final class WorkersCommand implements Callable<Integer> {
                                             TerminalText.line(StatusReport.name(worker)),
                                             TerminalText.line(worker.statusReason())));
         }
-        if (!json) { printRevoked(plane); }
-return 0; }
+        if (!json) {
+            printRevoked(plane);
+        }
+        return 0;
+    }
 
-private void printRevoked(Remote plane) {
-List<WorkerKeys.Key> keys;
-try { keys = new WorkerKeys(plane.api()).list(); } catch (ApiClient.RefusedException notAnOperator) {
-// Listing workers needs neither an operator's key nor a node that knows workers' keys.
-return; }
-keys.stream().filter(key -> key.revoked() && key.region().equals(plane.region()) && key.cluster().equals(StatusReport.shortName(remote.cluster())))
-.forEach(key -> System.out.printf("%s (%s) was %s.%n", key.name(), key.instance().isEmpty() ? key.id() : key.instance(), key.status()));
-}
+    private void printRevoked(Remote plane) {
+        List<WorkerKeys.Key> keys;
+        try {
+            keys = new WorkerKeys(plane.api()).list();
+        } catch (ApiClient.RefusedException notAnOperator) {
+            // Listing workers needs neither an operator's key nor a node that knows workers' keys.
+            return;
+        }
+        keys.stream()
+                .filter(
+                        key ->
+                                key.revoked()
+                                        && key.region().equals(plane.region())
+                                        && key.cluster()
+                                                .equals(StatusReport.shortName(remote.cluster())))
+                .forEach(
+                        key ->
+                                System.out.printf(
+                                        "%s (%s) was %s.%n",
+                                        key.name(),
+                                        key.instance().isEmpty() ? key.id() : key.instance(),
+                                        key.status()));
+    }
 }

@@ -42,15 +42,20 @@ public final class ControlPlaneSession {
         reporter =
                 new StateReporter(
                         frontEnd, timers, () -> new Backoff(random), settings.cluster(), tasks);
-        registrationBackoff = new Backoff(random); frontEnd.onRevoked(this::revoked); }
+        registrationBackoff = new Backoff(random);
+        frontEnd.onRevoked(this::revoked);
+    }
 
-/** The control plane counts this worker's tasks as stopped, and is replacing them. */
-private void revoked() {
-if (stopped) { return; }
-log.error("this worker was revoked: it stops its tasks and does not connect again; to use the machine again, stop the worker, empty its data directory and give it a new key");
-stop();
-parts.tasks().assign(parts.tasks().wantedRunning().stream().map(AcsTask::stop).toList());
-}
+    /** The control plane counts this worker's tasks as stopped, and is replacing them. */
+    private void revoked() {
+        if (stopped) {
+            return;
+        }
+        log.error(
+                "this worker was revoked: it stops its tasks and does not connect again; to use the machine again, stop the worker, empty its data directory and give it a new key");
+        stop();
+        parts.tasks().assign(parts.tasks().wantedRunning().stream().map(AcsTask::stop).toList());
+    }
 
     private static String id(RandomGenerator random) {
         byte[] bytes = new byte[16];
@@ -136,7 +141,10 @@ parts.tasks().assign(parts.tasks().wantedRunning().stream().map(AcsTask::stop).t
         acs.link().connect();
     }
 
-    private void again(String why) { if (stopped) { return; }
+    private void again(String why) {
+        if (stopped) {
+            return;
+        }
         if (!why.equals(lastComplaint)) {
             lastComplaint = why;
             log.atWarn().addKeyValue("error", why).log("cannot register, trying on");

@@ -1,7 +1,7 @@
 package io.gantry.worker.session;
 
-import io.gantry.common.acs.WorkerRevocation;
 import io.gantry.common.acs.AcsJson;
+import io.gantry.common.acs.WorkerRevocation;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.common.wire.Origin;
@@ -40,7 +40,7 @@ final class FrontEnd {
     private final Timers timers;
     private final List<URI> endpoints;
     private Runnable revoked = () -> {};
-private int current;
+    private int current;
 
     FrontEnd(
             Transport transport,
@@ -56,9 +56,11 @@ private int current;
     }
 
     /** Sets what runs on the loop when a call shows that the worker's key was revoked. */
-void onRevoked(Runnable action) { revoked = action; }
+    void onRevoked(Runnable action) {
+        revoked = action;
+    }
 
-URI current() {
+    URI current() {
         return endpoints.get(current);
     }
 
@@ -121,7 +123,9 @@ URI current() {
             avoid(endpoint);
             return new Answer.Unavailable(endpoint + ": " + code + ": " + message);
         }
-        if (message.equals(WorkerRevocation.MESSAGE)) { revoked.run(); }
-return new Answer.Refused(code, message);
+        if (message.equals(WorkerRevocation.MESSAGE)) {
+            revoked.run();
+        }
+        return new Answer.Refused(code, message);
     }
 }

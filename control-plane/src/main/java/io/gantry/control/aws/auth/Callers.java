@@ -57,7 +57,7 @@ public final class Callers implements SigV4.Keys {
     }
 
     /** The state after a read barrier; without a quorum, throws an error that clients retry. */
-    static State currentState(Replica replica, String detail) {
+    public static State currentState(Replica replica, String detail) {
         try {
             replica.catchUp().orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS).join();
         } catch (CompletionException noQuorum) {

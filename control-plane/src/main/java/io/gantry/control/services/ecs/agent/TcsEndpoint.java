@@ -1,17 +1,17 @@
 package io.gantry.control.services.ecs.agent;
 
-import io.gantry.common.acs.WorkerRevocation;
-import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.common.acs.MalformedMessageException;
 import io.gantry.common.acs.TcsCodec;
 import io.gantry.common.acs.TcsFrame;
 import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.acs.TcsMessage.HeartbeatMessage;
+import io.gantry.common.acs.WorkerRevocation;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.services.ecs.agent.Telemetry.Reporter;
@@ -63,7 +63,10 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
                 InstancePermissions.START_TELEMETRY,
                 "containerInstance",
                 (upgrade, agent) ->
-                        new Opened(reporter(upgrade, agent), agent.accessKey(), HttpServer.received(upgrade)),
+                        new Opened(
+                                reporter(upgrade, agent),
+                                agent.accessKey(),
+                                HttpServer.received(upgrade)),
                 this::opened,
                 left -> {});
     }
@@ -83,7 +86,7 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
                 frame -> {
                     try {
                         rejectRevoked(opened.accessKeyId());
-TcsMessage message = authenticated(opened.upgrade, frame);
+                        TcsMessage message = authenticated(opened.upgrade, frame);
                         TcsMessage answer =
                                 message == null ? null : telemetry.answer(opened.agent(), message);
                         if (answer != null) {
@@ -100,12 +103,14 @@ TcsMessage message = authenticated(opened.upgrade, frame);
     }
 
     /** Frames need no signature, so a revocation is checked for each. */
-private void rejectRevoked(String accessKeyId) {
-WorkerKey key = replica.state().get(WorkerKey.TABLE, accessKeyId);
-if (key != null && key.revoked()) { throw new WireException(WireException.Kind.UNKNOWN_CLIENT, WorkerRevocation.MESSAGE); }
-}
+    private void rejectRevoked(String accessKeyId) {
+        WorkerKey key = replica.state().get(WorkerKey.TABLE, accessKeyId);
+        if (key != null && key.revoked()) {
+            throw new WireException(WireException.Kind.UNKNOWN_CLIENT, WorkerRevocation.MESSAGE);
+        }
+    }
 
-private static void beat(ServerWebSocket socket) {
+    private static void beat(ServerWebSocket socket) {
         if (!socket.isClosed()) {
             var _ = socket.writeTextMessage(HEARTBEAT);
         }

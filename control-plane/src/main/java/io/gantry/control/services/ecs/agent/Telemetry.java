@@ -78,10 +78,13 @@ public final class Telemetry {
     }
 
     private void keep(Reporter from, List<TaskMetric> metrics) {
-WorkerStates states = WorkerStates.of(replica.state().in(from.namespace()), from.worker());
+        WorkerStates states = WorkerStates.of(replica.state().in(from.namespace()), from.worker());
         Map<TaskId, Utilisation> used = new HashMap<>();
         for (TaskMetric metric : metrics) {
-            TaskId id = WorkerSession.taskId(metric.taskArn()); Task task = id == null ? null : states.find(id); if (task != null && task.worker().equals(from.worker())) { used.put(task.id(), utilisation(metric.containerMetrics()));
+            TaskId id = WorkerSession.taskId(metric.taskArn());
+            Task task = id == null ? null : states.find(id);
+            if (task != null && task.worker().equals(from.worker())) {
+                used.put(task.id(), utilisation(metric.containerMetrics()));
             }
         }
         if (!used.isEmpty()) {

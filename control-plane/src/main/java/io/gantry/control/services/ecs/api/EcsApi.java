@@ -343,10 +343,14 @@ public final class EcsApi {
     }
 
     private void serveAgents() {
-        api.on(AgentModel.RegisterContainerInstanceRequest.class, (caller, request) -> {
-Token call = CallTokens.of(request.getClass().getSimpleName(), caller, request);
-return new ContainerInstances(context, EcsRequest.writing(context.of(caller), call)).register(request, caller.identity().accessKey());
-});
+        api.on(
+                AgentModel.RegisterContainerInstanceRequest.class,
+                (caller, request) -> {
+                    Token call = CallTokens.of(request.getClass().getSimpleName(), caller, request);
+                    return new ContainerInstances(
+                                    context, EcsRequest.writing(context.of(caller), call))
+                            .register(request, caller.identity().accessKey());
+                });
         writes(
                 DeregisterContainerInstanceRequest.class,
                 (quorum, request) -> new ContainerInstances(context, quorum).deregister(request));

@@ -1,6 +1,5 @@
 package io.gantry.control.services.ecs.auth;
 
-import java.util.Map;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.wire.AssumedRole;
@@ -13,6 +12,7 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * listed and its worker is registered, they can deliver its last log lines.
  */
 public record ExecutionRoleLifetime(PrincipalSource tasks) implements PrincipalSource {
-    private static final PolicySet LAST_LINES = Principal.fixedPolicy("the policy of stopped tasks", """
+    private static final PolicySet LAST_LINES =
+            Principal.fixedPolicy(
+                    "the policy of stopped tasks",
+                    """
             {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Resource": "*",
              "Action": ["logs:CreateLogStream", "logs:PutLogEvents"]}}""");
 
@@ -40,6 +43,12 @@ public record ExecutionRoleLifetime(PrincipalSource tasks) implements PrincipalS
         }
         Worker worker = task == null ? null : state.get(EcsTables.WORKERS, task.worker());
         boolean registered = worker != null && worker.status() != Worker.Status.INACTIVE;
-        return found.limitedBy(new Principal(found.arn() + " (whose task has stopped)", found.account(), registered ? LAST_LINES : PolicySet., Map.of(), null));
+        return found.limitedBy(
+                new Principal(
+                        found.arn() + " (whose task has stopped)",
+                        found.account(),
+                        registered ? LAST_LINES : Principal.NO_RIGHTS,
+                        Map.of(),
+                        null));
     }
 }

@@ -1,14 +1,14 @@
 package io.gantry.control.services.ecs.auth;
 
-import io.gantry.control.kernel.log.Replica;
-import java.util.List;
 import io.gantry.common.wire.Authorization;
 import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.State;
+import java.util.List;
 import software.amazon.awssdk.core.SdkPojo;
 
 /**
@@ -17,7 +17,8 @@ import software.amazon.awssdk.core.SdkPojo;
  *
  * @param others authorizes all other callers
  */
-public record WorkerAuthorization(Replica replica, Authorizer authorizer, Authorization others) implements Authorization {
+public record WorkerAuthorization(Replica replica, Authorizer authorizer, Authorization others)
+        implements Authorization {
     @Override
     public void check(Caller caller, String service, String operation, SdkPojo request) {
         if (!WorkerPrincipals.isWorker(caller.identity())) {
@@ -28,11 +29,18 @@ public record WorkerAuthorization(Replica replica, Authorizer authorizer, Author
             // Such a report is acknowledged, so this node must not merely be behind.
             Callers.currentState(replica, "this node may not know all tasks");
         }
-        authorizer.require(caller, _ -> {
-            State root = replica.state();
-            WorkerKey key = root.get(WorkerKey.TABLE, caller.identity().accessKey());
-            boolean own = key != null && new WorkerScope(root, key, caller.identity().region()).covers(request);
-            return List.of(Permission.of(service + ':' + operation, WorkerScope.subject(request)).with(WorkerPrincipals.OWN, Boolean.toString(own)));
-        });
+        authorizer.require(
+                caller,
+                _ -> {
+                    State root = replica.state();
+                    WorkerKey key = root.get(WorkerKey.TABLE, caller.identity().accessKey());
+                    boolean own =
+                            key != null
+                                    && new WorkerScope(root, key, caller.identity().region())
+                                            .covers(request);
+                    return List.of(
+                            Permission.of(service + ':' + operation, WorkerScope.subject(request))
+                                    .with(WorkerPrincipals.OWN, Boolean.toString(own)));
+                });
     }
 }

@@ -1,7 +1,5 @@
 package io.gantry.control.services.ecs.auth;
 
-import java.util.List;
-import java.util.Map;
 import io.gantry.common.acs.WorkerRevocation;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.KeyOwner;
@@ -12,6 +10,8 @@ import io.gantry.control.aws.auth.PrincipalSource;
 import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.aws.policy.PolicySet;
 import io.gantry.control.kernel.state.State;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Finds workers' keys, and gives each the fixed policy of a worker. */
@@ -20,7 +20,10 @@ public final class WorkerPrincipals implements PrincipalSource {
     static final String OWN = "gantry:OwnResource";
 
     private static final String TYPE = "Worker";
-    private static final PolicySet POLICY = Principal.fixedPolicy("the policy of workers", """
+    private static final PolicySet POLICY =
+            Principal.fixedPolicy(
+                    "the policy of workers",
+                    """
             {"Version": "2012-10-17", "Statement": [
               {"Effect": "Allow", "Action": ["ecs:Poll", "ecs:StartTelemetrySession"],
                "Resource": "arn:aws:ecs:*:*:container-instance/*${gantry:InstanceId}"},
@@ -50,11 +53,14 @@ public final class WorkerPrincipals implements PrincipalSource {
             return null;
         }
         Principal worker = Principal.of(owner(key), TYPE, POLICY);
-        return key.instance() == null ? worker : worker.withKeys(Map.of("gantry:InstanceId", List.of(key.instance().toString())));
+        return key.instance() == null
+                ? worker
+                : worker.withKeys(Map.of("gantry:InstanceId", List.of(key.instance().toString())));
     }
 
     private static KeyOwner owner(WorkerKey key) {
         String account = key.region().account();
-        return new KeyOwner(TYPE, account, "arn:aws:iam::" + account + ":worker/" + key.name(), key.id());
+        return new KeyOwner(
+                TYPE, account, "arn:aws:iam::" + account + ":worker/" + key.name(), key.id());
     }
 }

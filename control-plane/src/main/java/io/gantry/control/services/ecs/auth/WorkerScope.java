@@ -1,7 +1,5 @@
 package io.gantry.control.services.ecs.auth;
 
-import java.util.List;
-import java.util.Map;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.common.model.SecretReference;
@@ -18,6 +16,8 @@ import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -48,7 +48,8 @@ record WorkerScope(State root, WorkerKey key, String region) {
     private static final String DEFAULT_CLUSTER = "default";
 
     /** A container of a task on the worker, in the region of that task. */
-    private record Placed(String region, Task task, boolean hasExecutionRole, ContainerDefinition container) {}
+    private record Placed(
+            String region, Task task, boolean hasExecutionRole, ContainerDefinition container) {}
 
     boolean covers(SdkPojo request) {
         boolean home = region.equals(key.region().region());
@@ -56,14 +57,25 @@ record WorkerScope(State root, WorkerKey key, String region) {
             // Apply validates the cluster and the container instance.
             case AgentModel.RegisterContainerInstanceRequest _ -> home;
             case DiscoverPollEndpointRequest _, SubmitAttachmentStateChangesRequest _ -> true;
-            case CreateClusterRequest create -> home && key.cluster().equals(DEFAULT_CLUSTER)
-                    && create.equalsBySdkFields(CreateClusterRequest.builder().clusterName(DEFAULT_CLUSTER).build());
-            case SubmitTaskStateChangeRequest _, SubmitContainerStateChangeRequest _ -> ownsTask(Agents.task(subject(request))) || reportsUnknownTask(root, request);
+            case CreateClusterRequest create ->
+                    home
+                            && key.cluster().equals(DEFAULT_CLUSTER)
+                            && create.equalsBySdkFields(
+                                    CreateClusterRequest.builder()
+                                            .clusterName(DEFAULT_CLUSTER)
+                                            .build());
+            case SubmitTaskStateChangeRequest _, SubmitContainerStateChangeRequest _ ->
+                    ownsTask(Agents.task(subject(request))) || reportsUnknownTask(root, request);
             case ListTagsForResourceRequest tags -> ownsArn(tags.resourceArn());
-            case GetParametersRequest get -> !get.names().isEmpty() && get.names().stream().allMatch(name -> needsSecret(from -> from.equals(name)));
-            case GetSecretValueRequest get -> needsSecret(from -> isVersion(SecretReference.parse(from), get));
+            case GetParametersRequest get ->
+                    !get.names().isEmpty()
+                            && get.names().stream()
+                                    .allMatch(name -> needsSecret(from -> from.equals(name)));
+            case GetSecretValueRequest get ->
+                    needsSecret(from -> isVersion(SecretReference.parse(from), get));
             case CreateLogGroupRequest create -> logsTo(create.logGroupName(), null);
-            case CreateLogStreamRequest create -> logsTo(create.logGroupName(), create.logStreamName());
+            case CreateLogStreamRequest create ->
+                    logsTo(create.logGroupName(), create.logStreamName());
             case PutLogEventsRequest put -> logsTo(put.logGroupName(), put.logStreamName());
             default -> false;
         };
@@ -71,27 +83,30 @@ record WorkerScope(State root, WorkerKey key, String region) {
 
     /** What a request names, for the message of a denial. */
     static String subject(SdkPojo request) {
-        String named = switch (request) {
-            case SubmitTaskStateChangeRequest report -> report.task();
-            case SubmitContainerStateChangeRequest report -> report.task();
-            case ListTagsForResourceRequest tags -> tags.resourceArn();
-            case GetParametersRequest get -> String.join(", ", get.names());
-            case GetSecretValueRequest get -> get.secretId();
-            case CreateLogGroupRequest create -> create.logGroupName();
-            case CreateLogStreamRequest create -> create.logGroupName();
-            case PutLogEventsRequest put -> put.logGroupName();
-            default -> null;
-        };
+        String named =
+                switch (request) {
+                    case SubmitTaskStateChangeRequest report -> report.task();
+                    case SubmitContainerStateChangeRequest report -> report.task();
+                    case ListTagsForResourceRequest tags -> tags.resourceArn();
+                    case GetParametersRequest get -> String.join(", ", get.names());
+                    case GetSecretValueRequest get -> get.secretId();
+                    case CreateLogGroupRequest create -> create.logGroupName();
+                    case CreateLogStreamRequest create -> create.logGroupName();
+                    case PutLogEventsRequest put -> put.logGroupName();
+                    default -> null;
+                };
         return Objects.requireNonNullElse(named, Permission.ANY_RESOURCE);
     }
 
     /** Such a report changes nothing, and an agent would repeat it for ever if it were denied. */
     static boolean reportsUnknownTask(State root, SdkPojo request) {
-        if (!(request instanceof SubmitTaskStateChangeRequest || request instanceof SubmitContainerStateChangeRequest)) {
+        if (!(request instanceof SubmitTaskStateChangeRequest
+                || request instanceof SubmitContainerStateChangeRequest)) {
             return false;
         }
         TaskId id = Agents.task(subject(request));
-        return id == null || root.everywhere().allMatch(state -> state.get(EcsTables.TASKS, id) == null);
+        return id == null
+                || root.everywhere().allMatch(state -> state.get(EcsTables.TASKS, id) == null);
     }
 
     private List<ClusterState> states() {
@@ -100,7 +115,10 @@ record WorkerScope(State root, WorkerKey key, String region) {
     }
 
     private boolean ownsTask(@Nullable TaskId id) {
-        return id != null && states().stream().map(state -> state.tasks().get(id)).anyMatch(task -> task != null && task.worker().equals(key.instance()));
+        return id != null
+                && states().stream()
+                        .map(state -> state.tasks().get(id))
+                        .anyMatch(task -> task != null && task.worker().equals(key.instance()));
     }
 
     private boolean ownsArn(@Nullable String text) {
@@ -111,15 +129,29 @@ record WorkerScope(State root, WorkerKey key, String region) {
         }
         return arn.resourceType().equals("task")
                 ? ownsTask(Agents.task(text))
-                : EcsArns.of(ClusterState.of(root.in(key.region()))).instance(key.cluster(), instance).equals(text);
+                : EcsArns.of(ClusterState.of(root.in(key.region())))
+                        .instance(key.cluster(), instance)
+                        .equals(text);
     }
 
     /** The containers of the worker's tasks in its own account, those of running tasks first. */
     private Stream<Placed> containers(boolean alsoStopped) {
         WorkerId instance = key.instance();
-        return instance == null ? Stream.empty() : states().stream()
-                .filter(state -> EcsArns.of(state).realm().account().equals(key.region().account()))
-                .flatMap(state -> (alsoStopped ? state.tasksOn(instance) : state.aliveOn(instance)).flatMap(task -> containers(state, task)));
+        return instance == null
+                ? Stream.empty()
+                : states().stream()
+                        .filter(
+                                state ->
+                                        EcsArns.of(state)
+                                                .realm()
+                                                .account()
+                                                .equals(key.region().account()))
+                        .flatMap(
+                                state ->
+                                        (alsoStopped
+                                                        ? state.tasksOn(instance)
+                                                        : state.aliveOn(instance))
+                                                .flatMap(task -> containers(state, task)));
     }
 
     private static Stream<Placed> containers(ClusterState state, Task task) {
@@ -130,37 +162,77 @@ record WorkerScope(State root, WorkerKey key, String region) {
         String overridden = task.overrides() == null ? null : task.overrides().executionRoleArn();
         String role = overridden != null ? overridden : row.definition().executionRoleArn();
         return row.definition().containerDefinitions().stream()
-                .map(each -> new Placed(EcsArns.of(state).realm().region(), task, role != null && !role.isEmpty(), each));
+                .map(
+                        each ->
+                                new Placed(
+                                        EcsArns.of(state).realm().region(),
+                                        task,
+                                        role != null && !role.isEmpty(),
+                                        each));
     }
 
     /** A task with an execution role gets its secrets with that role, whose policies decide. */
     private boolean needsSecret(Predicate<String> isAsked) {
-        return containers(false).filter(placed -> !placed.hasExecutionRole()).anyMatch(placed -> {
-            LogConfiguration logging = placed.container().logConfiguration();
-            return Stream.concat(placed.container().secrets().stream(), logging == null ? Stream.empty() : logging.secretOptions().stream())
-                    .map(Secret::valueFrom).filter(isAsked).map(Arn::parse)
-                    .anyMatch(arn -> region.equals(arn == null ? placed.region() : arn.region()));
-        });
+        return containers(false)
+                .filter(placed -> !placed.hasExecutionRole())
+                .anyMatch(
+                        placed -> {
+                            LogConfiguration logging = placed.container().logConfiguration();
+                            return Stream.concat(
+                                            placed.container().secrets().stream(),
+                                            logging == null
+                                                    ? Stream.empty()
+                                                    : logging.secretOptions().stream())
+                                    .map(Secret::valueFrom)
+                                    .filter(isAsked)
+                                    .map(Arn::parse)
+                                    .anyMatch(
+                                            arn ->
+                                                    region.equals(
+                                                            arn == null
+                                                                    ? placed.region()
+                                                                    : arn.region()));
+                        });
     }
 
-    private static boolean isVersion(@Nullable SecretReference reference, GetSecretValueRequest get) {
-        return reference != null && reference.secretId().equals(get.secretId())
-                && reference.versionStage().equals(Objects.requireNonNullElse(get.versionStage(), ""))
+    private static boolean isVersion(
+            @Nullable SecretReference reference, GetSecretValueRequest get) {
+        return reference != null
+                && reference.secretId().equals(get.secretId())
+                && reference
+                        .versionStage()
+                        .equals(Objects.requireNonNullElse(get.versionStage(), ""))
                 && reference.versionId().equals(Objects.requireNonNullElse(get.versionId(), ""));
     }
 
     /** The last lines of a task can arrive after it has stopped. */
     private boolean logsTo(@Nullable String group, @Nullable String stream) {
-        return group != null && containers(true).anyMatch(placed -> {
-            LogConfiguration logging = placed.container().logConfiguration();
-            if (logging == null || !AwsLogsOptions.DRIVER.equals(logging.logDriverAsString())) {
-                return false;
-            }
-            Map<String, String> options = logging.options();
-            // Without a prefix, a stream has its container's id, which only the worker knows.
-            String prefix = options.getOrDefault(AwsLogsOptions.STREAM_PREFIX, "");
-            return group.equals(options.get(AwsLogsOptions.GROUP)) && region.equals(options.get(AwsLogsOptions.REGION))
-                    && (stream == null || prefix.isEmpty() || stream.equals(prefix + '/' + placed.container().name() + '/' + placed.task().id()));
-        });
+        return group != null
+                && containers(true)
+                        .anyMatch(
+                                placed -> {
+                                    LogConfiguration logging =
+                                            placed.container().logConfiguration();
+                                    if (logging == null
+                                            || !AwsLogsOptions.DRIVER.equals(
+                                                    logging.logDriverAsString())) {
+                                        return false;
+                                    }
+                                    Map<String, String> options = logging.options();
+                                    // Without a prefix, a stream has its container's id, which only
+                                    // the worker knows.
+                                    String prefix =
+                                            options.getOrDefault(AwsLogsOptions.STREAM_PREFIX, "");
+                                    return group.equals(options.get(AwsLogsOptions.GROUP))
+                                            && region.equals(options.get(AwsLogsOptions.REGION))
+                                            && (stream == null
+                                                    || prefix.isEmpty()
+                                                    || stream.equals(
+                                                            prefix
+                                                                    + '/'
+                                                                    + placed.container().name()
+                                                                    + '/'
+                                                                    + placed.task().id()));
+                                });
     }
 }

@@ -1,9 +1,8 @@
 package io.gantry.control.services.ecs.api.instance;
 
-import io.gantry.control.aws.core.WorkerKey;
-import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.aws.Pages;
+import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
@@ -15,6 +14,7 @@ import io.gantry.control.services.ecs.api.common.Tags;
 import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import io.gantry.control.services.ecs.core.query.Query;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.GantryTag;
@@ -61,18 +61,21 @@ public final class ContainerInstances {
         String cluster = refs.cluster(state, request.cluster()).name();
         Registration registration = Registration.of(request);
         WorkerId known = known(refs, cluster, request.containerInstanceArn());
-        var command = new InstanceCommand.RegisterWorker(
-                                known == null ? context.ids().worker() : known,
-                                known != null,
-                                cluster,
-                                registration.attributes(),
-                                Tags.checked(request.tags(), GantryTag.Place.CONTAINER_INSTANCE),
-                                registration.resources(),
-                                registration.reservedPorts(),
-                                registering.clientToken(),
-                                registration.gpus());
-boolean ownKey = state.state().get(WorkerKey.TABLE, accessKeyId) != null;
-Reply reply = quorum.accept(ownKey ? new WorkerKeyCommand.Register(accessKeyId, command) : command);
+        var command =
+                new InstanceCommand.RegisterWorker(
+                        known == null ? context.ids().worker() : known,
+                        known != null,
+                        cluster,
+                        registration.attributes(),
+                        Tags.checked(request.tags(), GantryTag.Place.CONTAINER_INSTANCE),
+                        registration.resources(),
+                        registration.reservedPorts(),
+                        registering.clientToken(),
+                        registration.gpus());
+        boolean ownKey = state.state().get(WorkerKey.TABLE, accessKeyId) != null;
+        Reply reply =
+                quorum.accept(
+                        ownKey ? new WorkerKeyCommand.Register(accessKeyId, command) : command);
         if (!(reply instanceof EcsReply.WorkerRegistered(WorkerId id))) {
             throw new IllegalStateException("unexpected reply " + reply);
         }
