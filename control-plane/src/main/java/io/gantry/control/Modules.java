@@ -23,6 +23,7 @@ import io.gantry.control.services.ecs.auth.TaskPrincipals;
 import io.gantry.control.services.ecs.auth.WorkerAuthorization;
 import io.gantry.control.services.ecs.auth.WorkerPrincipals;
 import io.gantry.control.services.ecs.core.transition.EcsState;
+import io.gantry.control.services.iam.IamModule;
 import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.core.IamState;
 import io.gantry.control.services.logs.LogsModule;
@@ -63,6 +64,7 @@ public final class Modules implements Schema.Source {
                         documents),
                 new Ec2Module(node, new Ec2Instances()),
                 new SsmModule(node),
+                new IamModule(node),
                 new SecretsManagerModule(node),
                 new LogsModule(node));
     }

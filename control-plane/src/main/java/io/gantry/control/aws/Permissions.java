@@ -21,8 +21,9 @@ public final class Permissions {
      *
      * @param state of the caller's account and region
      * @param action the operation's own action, such as {@code ecs:RunTask}
+     * @param accessKey the id of the caller's key
      */
-    public record Scope(State state, AccountRegion region, String action) {
+    public record Scope(State state, AccountRegion region, String action, String accessKey) {
         /** The operation's own action on a resource. */
         public Permission on(String resource) {
             return Permission.of(action, resource);

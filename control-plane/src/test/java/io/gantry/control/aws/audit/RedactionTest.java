@@ -25,6 +25,8 @@ import software.amazon.awssdk.services.ecs.model.DockerVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.StopTaskRequest;
 import software.amazon.awssdk.services.ecs.model.Volume;
+import software.amazon.awssdk.services.iam.model.CreateAccessKeyRequest;
+import software.amazon.awssdk.services.iam.model.CreateAccessKeyResponse;
 import software.amazon.awssdk.services.ssm.model.ResumeSessionResponse;
 import software.amazon.awssdk.services.ssm.model.SendCommandRequest;
 import software.amazon.awssdk.services.sts.model.AssumeRoleResponse;
@@ -72,6 +74,17 @@ class RedactionTest {
                         .parameters(Map.of("a", List.of("s3cret")))
                         .build();
         assertThat(written(text, map, null)).contains("shown", "kept").doesNotContain("s3cret");
+    }
+
+    @Test
+    void theSecretOfAUsersNewKeyIsHidden() throws IOException {
+        var created =
+                CreateAccessKeyResponse.builder()
+                        .accessKey(key -> key.accessKeyId("shown").secretAccessKey("s3cret"))
+                        .build();
+        assertThat(written(CreateAccessKeyRequest.builder().build(), created, null))
+                .contains("shown")
+                .doesNotContain("s3cret");
     }
 
     @Test
