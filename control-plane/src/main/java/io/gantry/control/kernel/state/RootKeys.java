@@ -64,6 +64,12 @@ public final class RootKeys {
         return null;
     }
 
+    /** Whether an id is that of an earlier root key whose grace period has ended. */
+    public static boolean hasExpired(View state, String id, long nowMillis) {
+        return state.get(RETIRED).values().anyMatch(row -> row.key().id().equals(id))
+                && find(state, id, nowMillis) == null;
+    }
+
     /** The key that was the root key at a past time of the log; later rotations do not alter it. */
     public static AccessKey at(View state, long timeMillis) {
         return state.get(RETIRED)

@@ -41,7 +41,8 @@ public final class CommandChannels {
     }
 
     /** A session that is in the log. */
-    public record Connected(AccountRegion namespace, WorkerId worker, long session) {}
+    public record Connected(
+            AccountRegion namespace, WorkerId worker, long session, String accessKeyId) {}
 
     /**
      * Numbers a session. Completes exceptionally with {@link UpgradeRefused} if the agent has no
@@ -54,23 +55,29 @@ public final class CommandChannels {
             String instance, AgentVersion agent, Identity signer) {
         WorkerId worker = AgentSockets.worker(instance);
         return AgentSockets.namespace(replica, signer)
-                .thenCompose(namespace -> connect(namespace, worker, agent));
+                .thenCompose(namespace -> connect(namespace, worker, agent, signer.accessKey()));
     }
 
     private CompletableFuture<Connected> connect(
-            AccountRegion namespace, WorkerId worker, AgentVersion agent) {
+            AccountRegion namespace, WorkerId worker, AgentVersion agent, String accessKeyId) {
         CommandLog own = replica.state().isHome(namespace) ? commands : commands.within(namespace);
         return own.submit(new ConnectWorker(worker, node, agent))
                 .thenCompose(
                         committed ->
                                 replica.await(committed.index())
-                                        .thenApply(_ -> connected(namespace, worker, committed)));
+                                        .thenApply(
+                                                _ ->
+                                                        connected(
+                                                                namespace,
+                                                                worker,
+                                                                committed,
+                                                                accessKeyId)));
     }
 
     private static Connected connected(
-            AccountRegion namespace, WorkerId worker, Committed committed) {
+            AccountRegion namespace, WorkerId worker, Committed committed, String accessKeyId) {
         if (committed.reply() instanceof EcsReply.Connected(long session)) {
-            return new Connected(namespace, worker, session);
+            return new Connected(namespace, worker, session, accessKeyId);
         }
         throw new UpgradeRefused(
                 400,
@@ -91,7 +98,11 @@ public final class CommandChannels {
                 .log("agent connected");
         return new Channel(
                 sessions.open(
-                        connected.namespace(), connected.worker(), connected.session(), agent));
+                        connected.namespace(),
+                        connected.worker(),
+                        connected.session(),
+                        connected.accessKeyId(),
+                        agent));
     }
 
     /** One agent's channel. Its methods may be called from any thread. */

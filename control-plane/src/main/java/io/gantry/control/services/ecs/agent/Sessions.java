@@ -135,16 +135,22 @@ public final class Sessions implements Replica.Listener {
      * whichever comes first.
      */
     WorkerSession open(WorkerId worker, long session, Outbound agent) {
-        return open(context, worker, session, agent);
+        return open(context, worker, session, "", agent);
     }
 
-    /** The same for a worker of any region and account. */
-    WorkerSession open(AccountRegion namespace, WorkerId worker, long session, Outbound agent) {
-        return open(context.in(namespace), worker, session, agent);
+    /** The same for a worker of any region and account, with the key that it signed with. */
+    WorkerSession open(
+            AccountRegion namespace,
+            WorkerId worker,
+            long session,
+            String accessKeyId,
+            Outbound agent) {
+        return open(context.in(namespace), worker, session, accessKeyId, agent);
     }
 
-    private WorkerSession open(SessionContext own, WorkerId worker, long session, Outbound agent) {
-        var opened = new WorkerSession(worker, session, own, agent, this::closed);
+    private WorkerSession open(
+            SessionContext own, WorkerId worker, long session, String accessKeyId, Outbound agent) {
+        var opened = new WorkerSession(worker, session, accessKeyId, own, agent, this::closed);
         context.timers().run(() -> begin(opened));
         return opened;
     }

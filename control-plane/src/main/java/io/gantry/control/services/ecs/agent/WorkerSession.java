@@ -62,6 +62,7 @@ final class WorkerSession {
 
     private final WorkerId worker;
     private final long session;
+    private final String accessKeyId;
     private final SessionContext context;
     private final Outbound agent;
     private final Consumer<WorkerSession> onClosed;
@@ -79,11 +80,13 @@ final class WorkerSession {
     WorkerSession(
             WorkerId worker,
             long session,
+            String accessKeyId,
             SessionContext context,
             Outbound agent,
             Consumer<WorkerSession> onClosed) {
         this.worker = worker;
         this.session = session;
+        this.accessKeyId = accessKeyId;
         this.context = context;
         this.agent = agent;
         this.onClosed = onClosed;
@@ -209,6 +212,10 @@ final class WorkerSession {
         Worker row = state.workers().get(worker);
         if (row == null || row.session() > session || row.status() == Worker.Status.INACTIVE) {
             close("the session is superseded");
+            return;
+        }
+        if (RootKeys.hasExpired(state.state(), accessKeyId, context.clock().nowMillis())) {
+            close("the root key that opened the session has been rotated");
             return;
         }
         boolean applied = row.session() == session;

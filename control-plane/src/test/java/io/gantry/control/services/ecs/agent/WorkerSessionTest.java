@@ -504,6 +504,24 @@ class WorkerSessionTest {
     }
 
     @Test
+    void aSessionOfTheOldRootKeyEndsBeforeItGetsNewCredentials() {
+        world.log.apply(new Command.RaiseLevel(2));
+        InstallationIdentity identity = world.log.state().realm();
+        String rootId = identity.rootKey().id();
+        sessions.open(identity.home(), worker, world.connect(worker), rootId, agent);
+        world.run(worker, withRoles(), null);
+        world.time.settle();
+        assertThat(agent.closed).isFalse();
+
+        var key = new InstallationIdentity.AccessKey("AKIASECOND", "second secret");
+        world.log.apply(new RootKeys.Rotate(rootId, key, 0));
+        world.time.settle();
+
+        assertThat(agent.closed).isTrue();
+        assertThat(pushes()).isEmpty();
+    }
+
+    @Test
     void credentialsWaitForRoomInTheSocket() {
         world.connect(worker);
         TaskId task = world.run(worker, withRoles(), null);
