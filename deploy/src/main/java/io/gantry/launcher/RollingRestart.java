@@ -74,6 +74,10 @@ final class RollingRestart {
     }
 
     private void restartWorker(Member worker) {
+        if (new WorkerIdentities(session, progress).isRevoked(worker)) {
+            progress.done(worker.name() + " was revoked and is left out");
+            return;
+        }
         long began = System.nanoTime();
         installation.saveConfig(worker);
         stop(worker);

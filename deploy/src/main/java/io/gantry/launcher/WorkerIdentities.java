@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Gives each worker of this machine a key of its own in place of the root key. */
 final class WorkerIdentities {
     private static final int LEVEL = 2;
+    private static final String HEADER = "# Made by \"gantry up\".\n";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Session session;
@@ -56,6 +57,14 @@ final class WorkerIdentities {
             }
         }
         return valid;
+    }
+
+    boolean isRevoked(Member worker) {
+        Credentials own = Credentials.read(layout.workerCredentials(worker));
+        return own != null
+                && new WorkerKeys(session.api())
+                        .list().stream()
+                                .anyMatch(key -> key.revoked() && key.id().equals(own.accessKey()));
     }
 
     private enum Support {
@@ -115,8 +124,6 @@ final class WorkerIdentities {
         }
         return true;
     }
-
-    private static final String HEADER = "# Made by \"gantry up\".\n";
 
     private static boolean isGenerated(Path file) {
         try {
