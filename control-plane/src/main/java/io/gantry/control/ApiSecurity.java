@@ -5,8 +5,11 @@ import io.gantry.control.http.OperatorCertificate;
 import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,34 @@ record ApiSecurity(NodeTls tls, ApiPort port, @Nullable OperatorCertificate cert
                 tls,
                 new ApiPort(tls, certificate, config.statusToken(), InetAddress::isLoopbackAddress),
                 certificate);
+    }
+
+    /** What is unprotected on this node. */
+    List<String> warnings(ControlPlaneConfig config) {
+        List<String> warnings = new ArrayList<>();
+        boolean exposed = !isLoopback(config.listen());
+        int api = config.self().basePort();
+        if (exposed && tls.mode().acceptsPlain()) {
+            warnings.add(
+                    "the ports %d to %d accept connections without TLS, so whoever reaches them controls the installation; run \"gantry tls enable\""
+                            .formatted(api, api + 2));
+        }
+        if (exposed && config.auth() == ControlPlaneConfig.Auth.NONE) {
+            warnings.add("the port %d accepts unsigned requests (auth: none)".formatted(api));
+        }
+        String problem = certificate == null ? null : certificate.problem();
+        if (problem != null) {
+            warnings.add(problem);
+        }
+        return warnings;
+    }
+
+    private static boolean isLoopback(String host) {
+        try {
+            return InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException unknown) {
+            return false;
+        }
     }
 
     private static OperatorCertificate reloading(OperatorCertificate certificate, Closing closing) {

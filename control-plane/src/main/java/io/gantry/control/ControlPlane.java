@@ -249,6 +249,7 @@ public final class ControlPlane implements AutoCloseable {
                 new SensitiveCall(
                         new RotateRootKey(raft, commands, random),
                         Set.of("id", "replacedId", "graceSeconds")));
+        operatorCalls.putAll(TlsCalls.byName(config, raft, security, peerCalls));
         operatorCalls.put(KeyPeers.CALL, new SensitiveCall(peerCalls.restrictCall(keys), Set.of()));
         Map<String, HttpServer.Upgrade> upgrades = new HashMap<>(streams.upgrades());
         upgrades.putAll(channels.upgrades());

@@ -3,7 +3,6 @@ package io.gantry.launcher;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -59,8 +58,9 @@ final class AuditCommand implements Callable<Integer> {
         Remote plane = remote.open();
         var sources = new ArrayList<BufferedReader>();
         try {
-            for (JsonNode node : plane.api().operate("members", request).path("nodes")) {
-                open(plane, node, request, sources);
+            JsonNode members = plane.api().operate("members", request);
+            for (JsonNode node : members.path("nodes")) {
+                open(plane, members, node, request, sources);
             }
             new MergedRecords(sources).forEach(this::print);
         } finally {
@@ -72,12 +72,16 @@ final class AuditCommand implements Callable<Integer> {
     }
 
     private static void open(
-            Remote plane, JsonNode node, JsonNode request, List<BufferedReader> sources) {
+            Remote plane,
+            JsonNode members,
+            JsonNode node,
+            JsonNode request,
+            List<BufferedReader> sources) {
         String address = node.path("address").asString("");
         var api =
                 new ApiClient(
                         plane.http(),
-                        List.of(URI.create("http://" + address)),
+                        List.of(plane.member(members, address)),
                         plane.credentials(),
                         plane.region());
         var content = node.path("up").asBoolean() ? api.tryStream("audit", request) : null;

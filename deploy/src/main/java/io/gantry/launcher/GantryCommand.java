@@ -29,6 +29,7 @@ import picocli.CommandLine.ParseResult;
             PlanCommand.class,
             InterruptCommand.class,
             KeysCommand.class,
+            TlsCommand.class,
             KillCommand.class,
             ChaosCommand.class,
             RequestFaultsCommand.class,

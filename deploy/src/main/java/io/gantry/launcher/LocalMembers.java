@@ -1,5 +1,8 @@
 package io.gantry.launcher;
 
+import io.gantry.control.kernel.tls.CertificateAuthority;
+import io.gantry.control.kernel.tls.TlsFiles;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
@@ -78,6 +81,20 @@ final class LocalMembers {
         }
     }
 
+    private void copyTls(Member from, Member to) {
+        try {
+            TlsFiles source = TlsFiles.in(layout.data(from));
+            CertificateAuthority authority = source.readAuthority();
+            if (authority != null) {
+                TlsFiles copy = TlsFiles.in(layout.data(to));
+                copy.write(authority);
+                copy.write(source.readMode());
+            }
+        } catch (IOException failed) {
+            throw new Failure("The TLS files cannot be copied: " + failed.getMessage(), failed);
+        }
+    }
+
     private static String address(Member node) {
         return Member.HOST + ':' + node.port();
     }
@@ -90,6 +107,7 @@ final class LocalMembers {
         }
         Supervisor.checkPorts(List.of(node));
         installation.saveJoiner(node);
+        copyTls(installation.controlPlane().getFirst(), node);
         session.supervisor().start(node);
         String answer =
                 Patience.await(

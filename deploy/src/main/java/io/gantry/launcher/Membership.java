@@ -1,6 +1,5 @@
 package io.gantry.launcher;
 
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -147,7 +146,7 @@ final class Membership {
                         id,
                         new ApiClient(
                                 remote.http(),
-                                List.of(URI.create("http://" + address)),
+                                List.of(remote.member(list, address)),
                                 remote.credentials(),
                                 remote.region()));
     }

@@ -4,7 +4,6 @@ import io.gantry.control.kernel.raft.Recovery;
 import io.gantry.control.kernel.raft.Recovery.Findings;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,8 +81,11 @@ final class RecoveryReport {
 
     private static @Nullable JsonNode status(String where) {
         try (HttpClient http =
-                HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build()) {
-            String page = new StatusPages(http).text(URI.create("http://" + where + "/status"));
+                EndpointOptions.authorities(null)
+                        .configure(HttpClient.newBuilder())
+                        .connectTimeout(Duration.ofSeconds(2))
+                        .build()) {
+            String page = new StatusPages(http).text(RemoteOptions.node(where).resolve("/status"));
             return page == null ? null : JsonMapper.shared().readTree(page);
         } catch (JacksonException notOurs) {
             return null;

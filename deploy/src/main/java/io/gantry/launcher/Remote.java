@@ -3,6 +3,7 @@ package io.gantry.launcher;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A control plane and the key to it.
@@ -23,6 +24,16 @@ record Remote(HttpClient http, List<URI> nodes, Credentials credentials, String 
     /** The same with another key. */
     Remote with(Credentials other) {
         return new Remote(http, nodes, other, region);
+    }
+
+    /** The URL of an address in a reply to the call {@code members}. */
+    URI member(JsonNode members, String address) {
+        // The loopback may use plain HTTP in every mode, and then needs no certificate authority.
+        boolean plain =
+                address.startsWith(Member.HOST + ':')
+                        && "http".equals(nodes.getFirst().getScheme());
+        return URI.create(
+                (plain ? "http" : members.path("scheme").asString("http")) + "://" + address);
     }
 
     ApiClient api() {

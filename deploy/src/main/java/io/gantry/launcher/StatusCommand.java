@@ -8,10 +8,20 @@ import picocli.CommandLine.Mixin;
 @Command(name = "status", description = "Show nodes, workers, services and tasks.")
 final class StatusCommand implements Callable<Integer> {
     @Mixin private final HomeOption home = new HomeOption();
+    @Mixin private final EndpointOptions endpoint = new EndpointOptions();
     @Mixin private final ChoiceOptions choice = new ChoiceOptions();
 
     @Override
     public Integer call() {
+        Remote elsewhere = endpoint.open(home.layout(), choice);
+        if (elsewhere != null) {
+            Remote remote = choice.of(elsewhere);
+            System.out.print(
+                    new Membership(remote, new Progress(System.out)).table()
+                            + StatusReport.clusters(remote.reader())
+                            + TlsCommand.warnings(remote));
+            return 0;
+        }
         Session session = Session.open(home.layout());
         var healing = new Healing(session);
         if (healing.isNeeded()) {

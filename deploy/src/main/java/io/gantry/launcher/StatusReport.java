@@ -45,7 +45,13 @@ final class StatusReport {
             return text.append("\nNo node has a leader, so there is nothing to tell of tasks.\n")
                     .toString();
         }
-        var reader = chosen.apply(session.remote()).reader();
+        return text
+                + clusters(chosen.apply(session.remote()).reader())
+                + TlsCommand.warnings(session.remote());
+    }
+
+    static String clusters(ClusterReader reader) {
+        var text = new StringBuilder();
         for (String arn : reader.clusters()) {
             String cluster = shortName(arn);
             append(text, workers(cluster, reader.workers(cluster)));

@@ -45,6 +45,7 @@ public final class MemberCalls {
         Membership.View view = membership.view();
         ObjectNode page = JsonMapper.shared().createObjectNode();
         page.put("group", view.group());
+        page.put("scheme", client.scheme());
         page.put("leader", view.leader());
         page.put("committed", view.committed());
         var nodes = page.putArray("nodes");
@@ -131,8 +132,14 @@ public final class MemberCalls {
         JsonNode status = client.status(where);
         if (status == null) {
             throw OperatorRefused.conflict(
-                    "No node answers at %s. Start it there first, with the settings node-id: %s, address: %s and join: (addresses of nodes that are members)."
-                            .formatted(where, newcomer.id(), where));
+                    "No node answers at %s. Start it there first, with the settings node-id: %s, address: %s and join: (addresses of nodes that are members).%s"
+                            .formatted(
+                                    where,
+                                    newcomer.id(),
+                                    where,
+                                    client.scheme().equals("https")
+                                            ? " With TLS it also needs a copy of the directory tls from a member's data directory."
+                                            : ""));
         }
         String id = status.path("node").asString("");
         if (!id.equals(newcomer.id())) {

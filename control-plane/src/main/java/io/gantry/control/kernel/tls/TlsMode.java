@@ -14,6 +14,15 @@ public enum TlsMode {
     /** Connects with TLS, accepts nothing else, and closes connections without it. */
     REQUIRE;
 
+    /** The mode after this one; the last one stays. */
+    public TlsMode next() {
+        return switch (this) {
+            case OFF -> ACCEPT;
+            case ACCEPT -> PREFER;
+            case PREFER, REQUIRE -> REQUIRE;
+        };
+    }
+
     public boolean connectsWithTls() {
         return this == PREFER || this == REQUIRE;
     }
