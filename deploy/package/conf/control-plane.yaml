@@ -45,6 +45,9 @@ data-dir: /var/lib/gantry/control-plane
 # sigv4, or none to serve requests that are not signed, which is for tests.
 #auth: sigv4
 
+# strict fails a task whose role does not exist, as AWS does. The same on all nodes.
+#iam: lenient
+
 # The key pair that may do everything. If it is there when the cluster is founded, it is read
 # ([default], aws_access_key_id = ..., aws_secret_access_key = ...); every node writes it otherwise.
 #root-credentials: /var/lib/gantry/control-plane/root-credentials

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Spec;
             "Measure signed calls of the API, answered by a control plane with one node.",
             "Beside it stands a bare Vert.x server that reads the same requests and answers with as"
                     + " many bytes, whatever they are; and the same server when it checks"
-                    + " signatures, which is the least that anybody could do."
+                    + " signatures, which is the least that anybody could do. Each read is also measured with a role of ten statements, beside the root key."
         })
 final class ApiBench implements Callable<Integer> {
     private static final List<Integer> CONNECTIONS = List.of(1, 16, 64);
@@ -60,8 +61,13 @@ final class ApiBench implements Callable<Integer> {
     private record Server(Process process, int port) {
 
         Contender loaded(ApiRequest call, int connections, Duration time) {
+            return loaded(call, null, connections, time);
+        }
+
+        Contender loaded(
+                ApiRequest call, @Nullable RoleSession role, int connections, Duration time) {
             return new Contender(
-                    List.of(process), () -> load(call.signed(port), connections, time));
+                    List.of(process), () -> load(call.signed(port, role), connections, time));
         }
 
         private Measured load(byte[] request, int connections, Duration time) throws Exception {
@@ -118,6 +124,7 @@ final class ApiBench implements Callable<Integer> {
     private void measure(Node node, Child bare, int port, List<ApiRequest> calls) throws Exception {
         var ours = new Server(node.process(), node.api().port());
         var theirs = new Server(bare.process(), port);
+        RoleSession role = RoleSession.create(ours.port());
         Report report = options.report("api", "a bare Vert.x server");
         for (ApiRequest call : calls) {
             try (var connection = new HttpConnection(ours.port())) {
@@ -135,6 +142,12 @@ final class ApiBench implements Callable<Integer> {
                         theirs.loaded(call, connections, options.time()));
             }
             if (!writes) {
+                Contender limited = ours.loaded(call, role, 64, options.time());
+                limited.warmUp(Contender.COMPILED);
+                report.compare(
+                        call.operation() + ", a role against the root key: 64",
+                        limited,
+                        ours.loaded(call, 64, options.time()));
                 compareLeast(report, "bare, but checks signatures", call, theirs, port + 1);
                 compareLeast(
                         report, "bare, but checks them where it may wait", call, theirs, port + 2);

@@ -50,6 +50,7 @@ public record ControlPlaneConfig(
         String region,
         String account,
         Auth auth,
+        Iam iam,
         Path rootCredentials,
         Duration stoppedTaskRetention,
         String nodeUrl,
@@ -147,6 +148,12 @@ public record ControlPlaneConfig(
         STOP_RETURNED,
         /** They go on unless others have been started in their place; until then both may run. */
         KEEP_RETURNED
+    }
+
+    /** Whether a task starts if one of its roles does not exist. */
+    public enum Iam {
+        LENIENT,
+        STRICT
     }
 
     /** Whether requests have to be signed. */
@@ -254,6 +261,7 @@ public record ControlPlaneConfig(
                 settings.region("REGION", "us-east-1"),
                 account,
                 settings.choice("AUTH", Auth.class, Auth.SIGV4),
+                settings.choice("IAM", Iam.class, Iam.LENIENT),
                 settings.path("ROOT_CREDENTIALS", data.resolve("root-credentials")),
                 retention(settings),
                 settings.url("NODE_URL", self.url()),

@@ -98,6 +98,7 @@ final class ControlNode implements AutoCloseable {
                         "us-east-1",
                         "123456789012",
                         auth,
+                        ControlPlaneConfig.Iam.LENIENT,
                         key,
                         Duration.ofHours(1),
                         url.toString(),

@@ -36,7 +36,13 @@ public final class EcsModule implements ServiceModule {
      * @param endpoints where agents connect
      * @param hooks where lifecycle hooks without an address of their own are called
      */
-    public record Settings(Endpoints endpoints, Webhooks webhooks, HookTargets hooks) {}
+    public record Settings(
+            Endpoints endpoints, Webhooks webhooks, HookTargets hooks, boolean strictRoles) {
+        /** Tasks start even if their roles do not exist. */
+        public Settings(Endpoints endpoints, Webhooks webhooks, HookTargets hooks) {
+            this(endpoints, webhooks, hooks, false);
+        }
+    }
 
     private final Sessions sessions;
     private final CommandChannels channels;
@@ -51,7 +57,14 @@ public final class EcsModule implements ServiceModule {
         Clock clock = node.clock();
         NodeContext.Loops loops = node.loops();
         sessions =
-                new Sessions(replica, commands, node.live(), clock, loops.sessions(), node.node());
+                new Sessions(
+                        replica,
+                        commands,
+                        node.live(),
+                        clock,
+                        loops.sessions(),
+                        node.node(),
+                        settings.strictRoles());
         sessions.start();
         channels = new CommandChannels(sessions, replica, commands, node.node());
         var observations = new ObservationBatcher(commands, loops.sessions());

@@ -18,10 +18,24 @@ record SessionContext(
         Clock clock,
         Timers timers,
         String node,
+        RoleValidator roles,
         Map<InstallationIdentity, Payloads> payloads) {
 
-    SessionContext(Replica replica, CommandLog commands, Clock clock, Timers timers, String node) {
-        this(replica, commands, clock, timers, node, new HashMap<>());
+    SessionContext(
+            Replica replica,
+            CommandLog commands,
+            Clock clock,
+            Timers timers,
+            String node,
+            boolean strictRoles) {
+        this(
+                replica,
+                commands,
+                clock,
+                timers,
+                node,
+                new RoleValidator(replica, strictRoles),
+                new HashMap<>());
     }
 
     SessionContext in(AccountRegion namespace) {
@@ -33,6 +47,7 @@ record SessionContext(
                         clock,
                         timers,
                         node,
+                        roles,
                         payloads);
     }
 

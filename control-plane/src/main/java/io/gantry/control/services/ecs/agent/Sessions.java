@@ -50,7 +50,19 @@ public final class Sessions implements Replica.Listener {
             Clock clock,
             Timers timers,
             String node) {
-        this.context = new SessionContext(replica, commands, clock, timers, node);
+        this(replica, commands, live, clock, timers, node, false);
+    }
+
+    /** With {@code strictRoles}, a task fails if one of its roles does not exist. */
+    public Sessions(
+            Replica replica,
+            CommandLog commands,
+            LiveStore live,
+            Clock clock,
+            Timers timers,
+            String node,
+            boolean strictRoles) {
+        this.context = new SessionContext(replica, commands, clock, timers, node, strictRoles);
         this.live = live;
     }
 

@@ -1,13 +1,15 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsTask.RoleCredentials;
-import io.gantry.common.model.Arn;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.control.aws.auth.RoleKeys;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.auth.TaskPrincipals;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.TaskOverride;
@@ -26,54 +28,51 @@ record TaskRoles(@Nullable RoleCredentials application, @Nullable RoleCredential
         return application == null && execution == null;
     }
 
-    /** Roles named when the task was run come before those of its definition. */
     static TaskRoles of(
             InstallationIdentity realm,
             Task task,
             TaskDefinitionRow row,
             RoleKeys keys,
             Instant now) {
+        RoleCredentials application = null;
+        RoleCredentials execution = null;
+        for (AssumedRole role : assumedBy(realm, task, row)) {
+            RoleCredentials issued = keys.issue(role, now);
+            application = role.application() ? issued : application;
+            execution = role.application() ? execution : issued;
+        }
+        return new TaskRoles(application, execution);
+    }
+
+    /** Roles named when the task was run come before those of its definition. */
+    static List<AssumedRole> assumedBy(
+            InstallationIdentity realm, Task task, TaskDefinitionRow row) {
         TaskDefinition definition = row.definition();
         TaskOverride overrides = task.overrides();
         String application = overrides == null ? null : overrides.taskRoleArn();
         String execution = overrides == null ? null : overrides.executionRoleArn();
-        return new TaskRoles(
-                issue(realm, task, either(application, definition.taskRoleArn()), true, keys, now),
-                issue(
-                        realm,
-                        task,
-                        either(execution, definition.executionRoleArn()),
-                        false,
-                        keys,
-                        now));
+        return Stream.concat(
+                        assumed(realm, task, either(application, definition.taskRoleArn()), true),
+                        assumed(
+                                realm,
+                                task,
+                                either(execution, definition.executionRoleArn()),
+                                false))
+                .toList();
     }
 
     private static @Nullable String either(@Nullable String first, @Nullable String second) {
         return first != null ? first : second;
     }
 
-    private static @Nullable RoleCredentials issue(
-            InstallationIdentity realm,
-            Task task,
-            @Nullable String role,
-            boolean application,
-            RoleKeys keys,
-            Instant now) {
-        if (role == null || role.isEmpty()) {
-            return null;
-        }
-        // ECS takes short names, too. An ARN of any other account resolves by name in the task's.
-        Arn given = Arn.parse(role);
-        String arn =
-                given == null && role.startsWith("arn:")
-                        ? role
-                        : new Arn(
-                                        "iam",
-                                        "",
-                                        realm.account(),
-                                        given == null ? "role/" + role : given.resource())
-                                .toString();
-        var assumed = new AssumedRole(arn, new Payloads(realm).arn(task), application);
-        return keys.issue(assumed, now);
+    private static Stream<AssumedRole> assumed(
+            InstallationIdentity realm, Task task, @Nullable String role, boolean application) {
+        return role == null || role.isEmpty()
+                ? Stream.empty()
+                : Stream.of(
+                        new AssumedRole(
+                                TaskPrincipals.resolveRole(realm.account(), role),
+                                new Payloads(realm).arn(task),
+                                application));
     }
 }

@@ -22,6 +22,7 @@ import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.RootKeys;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ReconcileWorker;
+import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
@@ -257,8 +258,45 @@ final class WorkerSession {
 
     private void send(WorkerStates states, List<Task> news) {
         List<AcsTask> tasks =
-                news.stream().map(task -> payload(states.stateOf(task.id()), task)).toList();
-        agent.send(messages.payload(states.own(), tasks));
+                news.stream()
+                        .filter(task -> admit(states, task))
+                        .map(task -> payload(states.stateOf(task.id()), task))
+                        .toList();
+        if (!tasks.isEmpty()) {
+            agent.send(messages.payload(states.own(), tasks));
+        }
+    }
+
+    /** Stops a pending task whose roles cannot be assumed, and returns false for it. */
+    private boolean admit(WorkerStates states, Task task) {
+        if (!task.wanted() || task.last() != Task.Status.PENDING) {
+            return true;
+        }
+        ClusterState state = states.stateOf(task.id());
+        String violation =
+                context.roles()
+                        .violation(
+                                TaskRoles.assumedBy(
+                                        Check.present(state.realm(), "realm"),
+                                        task,
+                                        Check.present(
+                                                state.taskDefinitions().get(task.taskDefinition()),
+                                                task.taskDefinition())));
+        if (violation == null) {
+            return true;
+        }
+        var _ =
+                states.log(context.commands(), state)
+                        .submit(new TaskCommand.StopTask(task.id(), "TaskFailedToStart", violation))
+                        .whenComplete(
+                                (_, failure) -> {
+                                    if (failure != null) {
+                                        // The next session validates the task again.
+                                        context.timers()
+                                                .run(() -> close("a task could not be stopped"));
+                                    }
+                                });
+        return false;
     }
 
     private AcsTask payload(ClusterState state, Task task) {

@@ -154,7 +154,8 @@ public final class EcsApi {
                 type,
                 (caller, request) -> {
                     Token call = CallTokens.of(type.getSimpleName(), caller, request);
-                    return handler.apply(EcsRequest.writing(context.of(caller), call), request);
+                    return handler.apply(
+                            EcsRequest.writing(context.of(caller), call).by(caller), request);
                 });
     }
 

@@ -7,6 +7,7 @@ import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.services.ecs.auth.TaskPrincipals;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -357,7 +358,6 @@ public final class EcsPermissions {
     }
 
     private static List<Permission> passRoles(Scope scope, SdkPojo structure) {
-        String prefix = "arn:aws:iam::" + scope.region().account() + ":role/";
         Set<String> ofTasks = new HashSet<>(texts(structure, "taskRoleArn", "executionRoleArn"));
         if (structure.sdkFieldNameToField().get("overrides") != null
                 && structure.sdkFieldNameToField().get("overrides").getValueOrDefault(structure)
@@ -369,7 +369,8 @@ public final class EcsPermissions {
                         role ->
                                 Permission.of(
                                                 "iam:PassRole",
-                                                role.startsWith("arn:") ? role : prefix + role)
+                                                TaskPrincipals.resolveRole(
+                                                        scope.region().account(), role))
                                         .with(
                                                 "iam:PassedToService",
                                                 ofTasks.contains(role)

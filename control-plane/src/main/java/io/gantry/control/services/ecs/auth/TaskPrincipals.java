@@ -1,6 +1,8 @@
 package io.gantry.control.services.ecs.auth;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
+import io.gantry.common.model.TaskId;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.auth.Principal;
@@ -9,7 +11,13 @@ import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyEvaluator;
 import io.gantry.control.aws.policy.PolicySet;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.ServiceLauncher;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.core.IamPolicies;
 import io.gantry.control.services.iam.core.IamRole;
 import io.gantry.control.services.iam.core.IamState;
@@ -44,6 +52,7 @@ public final class TaskPrincipals implements PrincipalSource {
                         "ssm:GetParameters", "secretsmanager:GetSecretValue"]}}""");
 
     private final IamPolicies policies = new IamPolicies();
+    private final IamPrincipals iamPrincipals = new IamPrincipals();
 
     @Override
     public @Nullable Principal findPrincipal(State root, Identity caller) {
@@ -56,17 +65,60 @@ public final class TaskPrincipals implements PrincipalSource {
         Resource<IamRole> role =
                 IamState.findByArn(iam, IamState.ROLES, task.account(), assumed.roleArn());
         if (role == null) {
-            return Principal.of(
-                            assumed,
-                            derivedId(assumed.roleArn()),
-                            assumed.application() ? MISSING_TASK_ROLE : MISSING_EXECUTION_ROLE)
-                    .withKeys(Map.of("gantry:TaskId", List.of(assumed.sessionName())));
+            return ofMissingRole(root, assumed, task);
         }
         PolicySet granted =
                 trustsTasks(role.model(), task)
                         ? policies.of(iam, task.account(), role.model())
                         : Principal.NO_RIGHTS;
         return Principal.of(assumed, role.model().uniqueId(), granted).withTags(role.tags());
+    }
+
+    /** Whether a task can start with a role: it trusts tasks, or it does not exist and need not. */
+    public boolean canAssume(State root, AssumedRole assumed, boolean mustExist) {
+        Arn task = Check.present(Arn.parse(assumed.taskArn()), assumed);
+        Resource<IamRole> role =
+                IamState.findByArn(
+                        IamState.of(root, task.account()),
+                        IamState.ROLES,
+                        task.account(),
+                        assumed.roleArn());
+        return role == null ? !mustExist : trustsTasks(role.model(), task);
+    }
+
+    /** The ARN of a role given by name or by an ARN of any account, in the task's account. */
+    public static String resolveRole(String account, String role) {
+        Arn given = Arn.parse(role);
+        return given == null && role.startsWith("arn:")
+                ? role
+                : IamState.arn(account, given == null ? "role/" + role : given.resource());
+    }
+
+    private @Nullable Principal ofMissingRole(State root, AssumedRole assumed, Arn taskArn) {
+        String id = derivedId(assumed.roleArn());
+        if (assumed.application()) {
+            return Principal.of(assumed, id, MISSING_TASK_ROLE)
+                    .withKeys(Map.of("gantry:TaskId", List.of(assumed.sessionName())));
+        }
+        State state = root.in(new AccountRegion(taskArn.region(), taskArn.account()));
+        Task task = ClusterState.of(state).tasks().get(TaskId.parse(assumed.sessionName()));
+        if (task == null) {
+            return null;
+        }
+        ServiceKey service = task.service();
+        ServiceLauncher row =
+                service == null ? null : state.get(ServiceLauncher.TABLE).get(service);
+        String launchedBy = row == null ? task.origin().launchedBy() : row.launchedBy();
+        Principal principal = Principal.of(assumed, id, MISSING_EXECUTION_ROLE);
+        if (launchedBy == null) {
+            return principal;
+        }
+        Identity launcher = Launchers.decode(launchedBy, taskArn.region());
+        AssumedRole role = launcher.role();
+        Principal limit =
+                (role != null && role.session() == null ? this : iamPrincipals)
+                        .findPrincipal(root, launcher);
+        return limit == null ? null : principal.limitedBy(limit);
     }
 
     private boolean trustsTasks(IamRole role, Arn task) {

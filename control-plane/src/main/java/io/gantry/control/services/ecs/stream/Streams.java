@@ -253,16 +253,17 @@ public final class Streams implements AutoCloseable {
                 caller -> {
                     String id = request.getParam("stream");
                     Awaited waiting = id == null ? null : awaited.get(id);
+                    WorkerId worker = waiting == null ? null : waiting.worker();
+                    authorizer.require(
+                            caller,
+                            scope ->
+                                    InstancePermissions.of(
+                                            scope, InstancePermissions.POLL, worker));
                     if (waiting == null) {
                         throw StreamRefused.notFound(
                                 "StreamNotFoundException",
                                 "Nobody waits for this stream any more.");
                     }
-                    authorizer.require(
-                            caller,
-                            scope ->
-                                    InstancePermissions.of(
-                                            scope, InstancePermissions.POLL, waiting.worker()));
                     return waiting.socket();
                 },
                 (waiting, worker) -> {

@@ -21,7 +21,8 @@ final class ProviderKeys {
     private static final Duration MAX_AGE = Duration.ofMinutes(10);
     private static final Duration MIN_AGE = Duration.ofSeconds(10);
 
-    private record Fetch(long startedNanos, CompletableFuture<JWKSet> keys) {}
+    /** A fetch; {@code firstNanos} is when the oldest keys that it may return were fetched. */
+    private record Fetch(long firstNanos, long startedNanos, CompletableFuture<JWKSet> keys) {}
 
     private final DocumentFetcher documents;
     private final Clock clock;
@@ -35,14 +36,14 @@ final class ProviderKeys {
     /** The keys of an issuer, fetched again early if they lack {@code keyId}. Blocks. */
     JWKSet of(String issuer, @Nullable String keyId) {
         long now = clock.nanoTime();
-        fetches.values().removeIf(fetch -> now - fetch.startedNanos() >= MAX_AGE.toNanos());
+        fetches.values().removeIf(fetch -> now - fetch.firstNanos() >= MAX_AGE.toNanos());
         Fetch fetch =
                 fetches.compute(
                         issuer,
                         (_, known) ->
                                 known != null && isUsable(known, keyId, now)
                                         ? known
-                                        : new Fetch(now, fetch(issuer)));
+                                        : refresh(issuer, known, now));
         try {
             return fetch.keys().join();
         } catch (CompletionException failed) {
@@ -60,6 +61,16 @@ final class ProviderKeys {
         }
         return !known.keys().isCompletedExceptionally()
                 && (keyId == null || known.keys().join().getKeyByKeyId(keyId) != null);
+    }
+
+    /** A failed refresh keeps the known keys until they are too old. */
+    private Fetch refresh(String issuer, @Nullable Fetch known, long now) {
+        return known == null || known.keys().isCompletedExceptionally()
+                ? new Fetch(now, now, fetch(issuer))
+                : new Fetch(
+                        known.firstNanos(),
+                        now,
+                        fetch(issuer).exceptionallyCompose(_ -> known.keys()));
     }
 
     private CompletableFuture<JWKSet> fetch(String issuer) {

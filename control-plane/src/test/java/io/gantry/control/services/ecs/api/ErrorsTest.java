@@ -7,9 +7,14 @@ import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.WireException;
+import io.gantry.control.Modules;
+import io.gantry.control.TestNode;
 import io.gantry.control.services.ecs.api.Story.Call;
 import io.gantry.control.services.ecs.api.Story.Chapter;
+import io.gantry.control.services.ecs.api.task.SessionApi;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -139,7 +144,13 @@ class ErrorsTest {
         String task = Office.ARN + "task/demo/" + "0a".repeat(16);
         var role = new AssumedRole("arn:aws:iam::123456789012:role/app", task, true);
         var caller = new Identity("ASIA", "us-east-1", "ecs", role);
-        var rules = new TaskRoleRules(chapter.office().log);
+        var node = new TestNode();
+        var rules =
+                Modules.authorization(
+                        node.context,
+                        List.of(
+                                node.logic.ecs(),
+                                new SessionApi(node.logic.ecs().context(), null)));
         SdkPojo request = Story.model(chapter.call());
         assertThatThrownBy(
                         () ->
@@ -148,7 +159,7 @@ class ErrorsTest {
                                         "ecs",
                                         chapter.operation(),
                                         request))
-                .isInstanceOf(AccessDeniedException.class)
-                .hasMessageContaining("ecs:" + chapter.operation());
+                .isInstanceOf(WireException.class)
+                .hasMessageContaining("is not authorized to perform: ecs:");
     }
 }

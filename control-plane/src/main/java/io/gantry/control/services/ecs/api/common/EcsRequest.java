@@ -6,7 +6,11 @@ import io.gantry.control.aws.LogAccess;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Token;
+import io.gantry.control.services.ecs.auth.Launchers;
+import io.gantry.control.services.ecs.core.command.RecordLauncher;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.ServiceLauncher;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -14,20 +18,34 @@ import org.jspecify.annotations.Nullable;
 public final class EcsRequest {
     private final ApiContext context;
     private final LogAccess log;
+    private final @Nullable String launchedBy;
 
-    private EcsRequest(ApiContext context, LogAccess log) {
+    private EcsRequest(ApiContext context, LogAccess log, @Nullable String launchedBy) {
+        this.launchedBy = launchedBy;
         this.context = context;
         this.log = log;
     }
 
     /** See {@link LogAccess#reading}. */
     public static EcsRequest reading(ApiContext context, Caller caller) {
-        return new EcsRequest(context, LogAccess.reading(target(context), caller));
+        return new EcsRequest(context, LogAccess.reading(target(context), caller), null);
     }
 
     /** See {@link LogAccess#writing}. */
     public static EcsRequest writing(ApiContext context, @Nullable Token call) {
-        return new EcsRequest(context, LogAccess.writing(target(context), call));
+        return new EcsRequest(context, LogAccess.writing(target(context), call), null);
+    }
+
+    /**
+     * The same request, with its caller as the launcher of the tasks and services that it starts.
+     */
+    public EcsRequest by(Caller caller) {
+        return new EcsRequest(context, log, Launchers.encode(caller.identity()));
+    }
+
+    /** The encoded caller; null for an account's own key. */
+    public @Nullable String launchedBy() {
+        return launchedBy;
     }
 
     private static LogAccess.Target target(ApiContext context) {
@@ -42,7 +60,7 @@ public final class EcsRequest {
 
     /** See {@link LogAccess#part}. */
     public EcsRequest part(String name) {
-        return new EcsRequest(context, log.part(name));
+        return new EcsRequest(context, log.part(name), launchedBy);
     }
 
     /** The token that identifies the request across retries, or null. */
@@ -67,7 +85,20 @@ public final class EcsRequest {
 
     /** See {@link LogAccess#commit}. */
     public Reply commit(Command command) {
-        return withinQuotas(log.commit(command));
+        Token call = log.call();
+        return submit(command, call == null ? command : new Command.Idempotent(call, command));
+    }
+
+    private Reply submit(Command command, Command submitted) {
+        ServiceKey service = RecordLauncher.subjectOf(command);
+        // Below feature level 2 there are no users or roles, so no launcher is recorded.
+        if (service != null
+                && (launchedBy != null
+                        || log.state().get(ServiceLauncher.TABLE).get(service) != null)) {
+            return withinQuotas(
+                    log.commitUnconditionally(new RecordLauncher(service, launchedBy, submitted)));
+        }
+        return withinQuotas(log.commitUnconditionally(submitted));
     }
 
     /** As {@link #commit}; throws the error of a rejection. */
@@ -77,7 +108,7 @@ public final class EcsRequest {
 
     /** As {@link #accept}, for a command that detects retries by itself. */
     public Reply acceptPart(Command command) {
-        return checked(withinQuotas(log.commitUnconditionally(command)));
+        return checked(submit(command, command));
     }
 
     private static Reply withinQuotas(Reply reply) {

@@ -54,7 +54,8 @@ public final class JobRules {
                 launch.executeCommand(),
                 launch.tags(),
                 Constraints.all(definition.definition(), request.placementConstraints()),
-                request.placementStrategy());
+                request.placementStrategy(),
+                launch.launchedBy());
     }
 
     /**

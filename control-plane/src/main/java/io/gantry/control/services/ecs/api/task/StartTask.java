@@ -63,7 +63,9 @@ final class StartTask {
         this.cluster = found.name();
         this.definition = refs.activeDefinition(state, request.taskDefinition());
         CapacityChoice capacity = CapacityChoice.of(List.of());
-        this.launch = RunTaskRules.launch(state, same, cluster, definition, capacity);
+        this.launch =
+                RunTaskRules.launch(state, same, cluster, definition, capacity)
+                        .by(quorum.launchedBy());
         JobRules.refused(launch.tags(), "StartTask");
         FallbackRules.check(request.tags(), GantryTag.Place.TASK, capacity, found);
         this.starting =

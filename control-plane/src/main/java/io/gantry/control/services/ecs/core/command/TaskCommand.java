@@ -43,6 +43,7 @@ public sealed interface TaskCommand extends EcsCommand {
      * @param loss when the tasks are given up because nothing is heard of their worker, if that
      *     worker knows of leases; null for never
      * @param memberOf queries that a machine has to meet all of
+     * @param launchedBy as in the origin of a task
      */
     record Launch(
             String group,
@@ -54,9 +55,52 @@ public sealed interface TaskCommand extends EcsCommand {
             boolean distinctInstance,
             Footprint footprint,
             @Nullable DisconnectPolicy loss,
-            List<String> memberOf) {
+            List<String> memberOf,
+            @Nullable String launchedBy) {
         public Launch {
             memberOf = List.copyOf(memberOf);
+        }
+
+        /** Tasks of a service or of an account's own key. */
+        public Launch(
+                String group,
+                @Nullable String startedBy,
+                String launchType,
+                @Nullable TaskOverride overrides,
+                boolean executeCommand,
+                List<Tag> tags,
+                boolean distinctInstance,
+                Footprint footprint,
+                @Nullable DisconnectPolicy loss,
+                List<String> memberOf) {
+            this(
+                    group,
+                    startedBy,
+                    launchType,
+                    overrides,
+                    executeCommand,
+                    tags,
+                    distinctInstance,
+                    footprint,
+                    loss,
+                    memberOf,
+                    null);
+        }
+
+        /** The same tasks, run by a user or a session. */
+        public Launch by(@Nullable String launcher) {
+            return new Launch(
+                    group,
+                    startedBy,
+                    launchType,
+                    overrides,
+                    executeCommand,
+                    tags,
+                    distinctInstance,
+                    footprint,
+                    loss,
+                    memberOf,
+                    launcher);
         }
 
         /** Tasks for any machine. */

@@ -42,6 +42,7 @@ public final class JobDemand {
                 Constraints.isDistinct(ask.constraints()),
                 ask.footprint(),
                 loss,
-                Constraints.expressions(ask.constraints()));
+                Constraints.expressions(ask.constraints()),
+                ask.launchedBy());
     }
 }

@@ -61,11 +61,38 @@ public record Job(
             boolean executeCommand,
             List<Tag> tags,
             List<PlacementConstraint> constraints,
-            List<PlacementStrategy> strategies) {
+            List<PlacementStrategy> strategies,
+            @Nullable String launchedBy) {
         public Ask {
             tags = List.copyOf(tags);
             constraints = List.copyOf(constraints);
             strategies = List.copyOf(strategies);
+        }
+
+        /** A job of an account's own key. */
+        public Ask(
+                TaskDefinitionKey taskDefinition,
+                Footprint footprint,
+                String group,
+                @Nullable String startedBy,
+                String launchType,
+                @Nullable TaskOverride overrides,
+                boolean executeCommand,
+                List<Tag> tags,
+                List<PlacementConstraint> constraints,
+                List<PlacementStrategy> strategies) {
+            this(
+                    taskDefinition,
+                    footprint,
+                    group,
+                    startedBy,
+                    launchType,
+                    overrides,
+                    executeCommand,
+                    tags,
+                    constraints,
+                    strategies,
+                    null);
         }
 
         /** What the tags ask for. */
@@ -88,7 +115,8 @@ public record Job(
                     executeCommand,
                     next,
                     constraints,
-                    strategies);
+                    strategies,
+                    launchedBy);
         }
     }
 
@@ -227,7 +255,8 @@ public record Job(
                         Map.of(),
                         null,
                         provision,
-                        null);
+                        null,
+                        ask.launchedBy());
         var created = new TaskTimes(turn.createdAtMillis(), 0, 0, 0, 0, 0, 0, 0);
         var begin =
                 new TaskProgress(

@@ -19,6 +19,8 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
  * @param loss when it is given up because nothing is heard of its worker; null for never
  * @param provision its capacity beyond the launch type; null for nothing special
  * @param attachment its network interface; null unless it uses awsvpc
+ * @param launchedBy the user or session that ran it, encoded; null for an account's own key or a
+ *     service
  */
 public record TaskOrigin(
         String cluster,
@@ -35,7 +37,8 @@ public record TaskOrigin(
         Map<String, List<String>> gpus,
         @Nullable DisconnectPolicy loss,
         @Nullable Provision provision,
-        @Nullable InterfaceAttachment attachment) {
+        @Nullable InterfaceAttachment attachment,
+        @Nullable String launchedBy) {
     public TaskOrigin {
         var sorted = new TreeMap<String, List<String>>();
         gpus.forEach((container, ids) -> sorted.put(container, List.copyOf(ids)));
@@ -64,6 +67,7 @@ public record TaskOrigin(
                 gpus,
                 loss,
                 provision,
-                attachment);
+                attachment,
+                launchedBy);
     }
 }

@@ -8,6 +8,7 @@ import io.gantry.control.services.ecs.core.state.ManagedDeployment;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.ServiceLauncher;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 
 /** What happens when deadlines pass. */
@@ -33,6 +34,7 @@ final class DeadlineEdits {
                 Service service = edit.serviceRows().get(key);
                 if (service != null && service.status() == Service.LifeStatus.INACTIVE) {
                     edit.serviceRows().remove(key);
+                    edit.tx.remove(ServiceLauncher.TABLE, key);
                     edit.services().releases().forgetRevisions(key);
                 }
             }

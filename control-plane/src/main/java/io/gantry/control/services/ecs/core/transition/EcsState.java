@@ -9,10 +9,12 @@ import io.gantry.control.services.ecs.core.command.DefinitionCommand;
 import io.gantry.control.services.ecs.core.command.EcsCommand;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.command.RecordLauncher;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.EcsTables;
+import io.gantry.control.services.ecs.core.state.ServiceLauncher;
 import io.gantry.control.services.ecs.core.state.Worker;
 
 /** Declares the tables, commands and deadlines of ECS, and dispatches its commands. */
@@ -21,6 +23,8 @@ public final class EcsState {
 
     public static void declare(Schema.Builder schema) {
         EcsTables.declare(schema);
+        schema.tables(ServiceLauncher.TABLE)
+                .command("ecs.recordLauncher", 2, RecordLauncher.class, RecordLauncher::apply);
         WorkerKeyEdits.declare(schema);
         schema.reply("registered", EcsReply.Registered.class)
                 .reply("worker", EcsReply.WorkerRegistered.class)

@@ -21,6 +21,7 @@ import io.gantry.control.services.ecs.core.state.ManagedDeployment;
 import io.gantry.control.services.ecs.core.state.ManagedDeployment.Status;
 import io.gantry.control.services.ecs.core.state.ManagedRevision;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.ServiceLauncher;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.TaskOf;
@@ -407,6 +408,7 @@ final class ManagedEdits {
         }
         end(latest(daemon), Status.SUCCESSFUL, null);
         edit.managedDaemonRows().remove(key);
+        edit.tx.remove(ServiceLauncher.TABLE, key);
         edit.managedDefinitions().sweep();
     }
 

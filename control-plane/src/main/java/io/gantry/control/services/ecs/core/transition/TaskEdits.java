@@ -235,7 +235,8 @@ final class TaskEdits {
                         gpus,
                         worker.leased() ? launch.loss() : null,
                         start.provision(),
-                        attachment);
+                        attachment,
+                        launch.launchedBy());
         Worker host =
                 EvictionEdits.arrived(worker, launch.group())
                         .reserving(launch.footprint(), origin.gpuIds());

@@ -1,0 +1,32 @@
+package io.gantry.control.services.ecs.auth;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.KeyOwner;
+import io.gantry.control.aws.auth.Authorizer;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Encodes the caller who launches a task or a service. The text is stored, so its members never
+ * change.
+ */
+public final class Launchers {
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    private record Stored(@Nullable AssumedRole role, @Nullable KeyOwner owner) {}
+
+    private Launchers() {}
+
+    /** Null for an account's own key. */
+    public static @Nullable String encode(Identity caller) {
+        return Authorizer.isRoot(caller)
+                ? null
+                : JsonMapper.shared().writeValueAsString(new Stored(caller.role(), caller.owner()));
+    }
+
+    static Identity decode(String launchedBy, String region) {
+        Stored stored = JsonMapper.shared().readValue(launchedBy, Stored.class);
+        return new Identity("", region, "", stored.role(), stored.owner());
+    }
+}

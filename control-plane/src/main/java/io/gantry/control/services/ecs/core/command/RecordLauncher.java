@@ -1,0 +1,45 @@
+package io.gantry.control.services.ecs.core.command;
+
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.ServiceLauncher;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies a command and, if it succeeds, records its caller as the {@link ServiceLauncher}.
+ *
+ * @param launchedBy null for an account's own key
+ */
+public record RecordLauncher(ServiceKey service, @Nullable String launchedBy, Command command)
+        implements Command {
+    /**
+     * The service or daemon whose task definition a command can choose; null for other commands.
+     */
+    public static @Nullable ServiceKey subjectOf(Command command) {
+        return switch (command) {
+            case ServiceCommand.CreateService create -> create.service();
+            case ServiceCommand.UpdateService update -> update.service();
+            case ServiceCommand.CreateTaskSet create -> create.service();
+            case DaemonCommand.CreateDaemon create -> create.daemon();
+            case DaemonCommand.UpdateDaemon update -> update.daemon();
+            default -> null;
+        };
+    }
+
+    /** Answers with the reply of the command. */
+    public static Reply apply(Tx tx, RecordLauncher wrapper) {
+        Reply reply = tx.apply(wrapper.command());
+        if (reply instanceof Reply.Done || reply instanceof EcsReply.TaskSetMade) {
+            if (wrapper.launchedBy() == null) {
+                tx.remove(ServiceLauncher.TABLE, wrapper.service());
+            } else {
+                tx.put(
+                        ServiceLauncher.TABLE,
+                        new ServiceLauncher(wrapper.service(), wrapper.launchedBy()));
+            }
+        }
+        return reply;
+    }
+}

@@ -1,0 +1,216 @@
+package io.gantry.control.services.ecs.auth;
+
+import static io.gantry.control.TestNode.ACCOUNT;
+import static io.gantry.control.TestNode.REGION;
+import static io.gantry.control.services.sts.Iam.allow;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.acs.AcsMessage.PayloadMessage;
+import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.AcsTask.RoleCredentials;
+import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.Identity;
+import io.gantry.control.TestNode;
+import io.gantry.control.services.ecs.agent.Outbound;
+import io.gantry.control.services.ecs.core.state.Worker.AgentVersion;
+import io.gantry.control.services.sts.Iam;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.Resource;
+import software.amazon.awssdk.services.ecs.model.Task;
+import software.amazon.awssdk.services.ssm.SsmClient;
+
+/** Uses the keys that an agent receives for a task. */
+class TaskPrincipalsTest {
+    private static final String TASKS = Iam.trust("Service", "ecs-tasks.amazonaws.com");
+    private static final String PARAMETER = "arn:aws:ssm:us-east-1:123456789012:parameter/";
+
+    private final TestNode node = new TestNode();
+    private final Iam iam = Iam.of(node, ACCOUNT);
+    private final EcsClient root = node.client(EcsClient.builder());
+    private final List<AcsTask> received = new ArrayList<>();
+
+    @BeforeEach
+    void connectAnAgent() {
+        root.createCluster();
+        String instance =
+                root.registerContainerInstance(
+                                r -> r.totalResources(resource("CPU"), resource("MEMORY")))
+                        .containerInstance()
+                        .containerInstanceArn();
+        var channels = node.logic.ecs().channels();
+        channels.open(
+                channels.connect(instance, new AgentVersion(null, null, null), Identity.ANONYMOUS)
+                        .join(),
+                new Outbound() {
+                    @Override
+                    public void send(AcsMessage message) {
+                        if (message instanceof PayloadMessage payload) {
+                            received.addAll(payload.tasks());
+                        }
+                    }
+
+                    @Override
+                    public boolean writable() {
+                        return true;
+                    }
+
+                    @Override
+                    public void close(String reason) {}
+                });
+    }
+
+    private static Resource resource(String name) {
+        return Resource.builder().name(name).type("INTEGER").integerValue(4096).build();
+    }
+
+    private void define(String taskRole, String executionRole) {
+        root.registerTaskDefinition(
+                r ->
+                        r.family("app")
+                                .taskRoleArn(taskRole)
+                                .executionRoleArn(executionRole)
+                                .containerDefinitions(
+                                        ContainerDefinition.builder()
+                                                .name("main")
+                                                .image("app")
+                                                .memory(16)
+                                                .build()));
+    }
+
+    private AcsTask latest() {
+        node.time.advance(Duration.ofSeconds(1));
+        return received.getLast();
+    }
+
+    private AcsTask run(EcsClient ecs) {
+        assertThat(ecs.runTask(r -> r.taskDefinition("app")).failures()).isEmpty();
+        return latest();
+    }
+
+    private static AwsCredentials keys(RoleCredentials role) {
+        return AwsSessionCredentials.create(
+                role.accessKeyId(), role.secretAccessKey(), role.sessionToken());
+    }
+
+    private EcsClient ecs(AwsCredentials keys) {
+        return node.client(EcsClient.builder(), REGION, keys);
+    }
+
+    private void read(AcsTask task, String parameter) {
+        node.client(SsmClient.builder(), REGION, keys(task.executionRoleCredentials()))
+                .getParameters(r -> r.names(parameter));
+    }
+
+    private EcsClient deployer(String name, String parameter) {
+        return ecs(
+                iam.user(
+                        name,
+                        allow("ecs:*", "*"),
+                        allow("iam:PassRole", "*"),
+                        allow("ssm:*", PARAMETER + parameter)));
+    }
+
+    @Test
+    void rolesGetExactlyTheirPoliciesAlsoByAForeignArn() {
+        iam.role("app", TASKS, allow("ecs:ListClusters", "*"));
+        define(
+                "arn:aws:iam::999999999999:role/app",
+                iam.role("pull", TASKS, allow("ssm:GetParameters", PARAMETER + "own")));
+        AcsTask task = run(root);
+        EcsClient ecs = ecs(keys(task.roleCredentials()));
+        assertThat(ecs.listClusters().clusterArns()).hasSize(1);
+        assertThatThrownBy(() -> ecs.getTaskProtection(r -> r.cluster("default").tasks(task.arn())))
+                .hasMessageContaining("not authorized");
+        read(task, "own");
+        assertThatThrownBy(() -> read(task, "other"))
+                .hasMessageContaining("ssm:GetParameters on resource: " + PARAMETER + "other");
+        iam.client()
+                .updateAssumeRolePolicy(
+                        r ->
+                                r.roleName("app")
+                                        .policyDocument(Iam.policy(Iam.trust("AWS", ACCOUNT))));
+        assertThatThrownBy(ecs::listClusters).hasMessageContaining("not authorized");
+    }
+
+    @Test
+    void passRoleIsCheckedOnTheRoleThatAForeignArnResolvesTo() {
+        String admin = iam.role("admin", TASKS, allow("*", "*"));
+        define("arn:aws:iam::999999999999:role/admin", null);
+        EcsClient ann =
+                ecs(
+                        iam.user(
+                                "ann",
+                                allow("*", "*"),
+                                allow("iam:PassRole", admin).replace("Allow", "Deny")));
+        assertThatThrownBy(() -> run(ann))
+                .hasMessageContaining("iam:PassRole on resource: " + admin);
+    }
+
+    @Test
+    void aRoleThatDoesNotTrustTasksStopsTheTask() {
+        define(iam.role("app", Iam.trust("Service", "ec2.amazonaws.com")), null);
+        String arn = run(root).arn();
+        assertThat(received).extracting(AcsTask::desiredStatus).containsExactly("STOPPED");
+        Task task = root.describeTasks(r -> r.tasks(arn)).tasks().getFirst();
+        assertThat(task.stopCodeAsString()).isEqualTo("TaskFailedToStart");
+        assertThat(task.stoppedReason())
+                .startsWith(
+                        "ECS was unable to assume the role 'arn:aws:iam::123456789012:role/app'");
+    }
+
+    @Test
+    void aMissingTaskRoleMayProtectItsOwnTaskOnly() {
+        define("missing", "missing");
+        AcsTask other = run(root);
+        AcsTask own = run(root);
+        EcsClient ecs = ecs(keys(own.roleCredentials()));
+        ecs.getTaskProtection(r -> r.cluster("default").tasks(own.arn()));
+        assertThatThrownBy(
+                        () ->
+                                ecs.getTaskProtection(
+                                        r -> r.cluster("default").tasks(own.arn(), other.arn())))
+                .hasMessageContaining(other.arn());
+        assertThatThrownBy(ecs::listClusters).hasMessageContaining("not authorized");
+        read(own, "any");
+        assertThatThrownBy(ecs(keys(own.executionRoleCredentials()))::listClusters)
+                .hasMessageContaining("not authorized");
+        var role = new AssumedRole(own.roleCredentials().roleArn(), own.arn(), true);
+        assertThat(new TaskPrincipals().canAssume(node.log.state(), role, true)).isFalse();
+    }
+
+    @Test
+    void aMissingExecutionRoleIsLimitedByWhoeverRanTheTask() {
+        define(null, "missing");
+        AcsTask task = run(deployer("ann", "anns"));
+        read(task, "anns");
+        assertThatThrownBy(() -> read(task, "bobs"))
+                .hasMessageContaining("user/ann is not authorized");
+    }
+
+    @Test
+    void aMissingExecutionRoleIsLimitedByWhoeverLastUpdatedTheService() {
+        define(null, "missing");
+        deployer("ann", "anns")
+                .createService(r -> r.serviceName("web").taskDefinition("app").desiredCount(1));
+        AcsTask task = latest();
+        read(task, "anns");
+        assertThatThrownBy(() -> read(task, "bobs"))
+                .hasMessageContaining("user/ann is not authorized");
+        deployer("bob", "bobs").updateService(r -> r.service("web").desiredCount(1));
+        read(task, "bobs");
+        assertThatThrownBy(() -> read(task, "anns"))
+                .hasMessageContaining("user/bob is not authorized");
+        root.updateService(r -> r.service("web").desiredCount(1));
+        read(task, "any");
+    }
+}
