@@ -17,7 +17,7 @@ final class TlsComparison {
     private static final List<Integer> OUTSTANDING = List.of(1, 64, 512);
 
     /** How long a follower writes before the leader is killed. */
-    private static final Duration BEFORE_KILL = Duration.ofMillis(500);
+    private static final Duration BEFORE_KILL = Duration.ofSeconds(2);
 
     private TlsComparison() {}
 

@@ -34,6 +34,10 @@ final class BatchProposers {
         }
     }
 
+    List<PeerLink> links() {
+        return List.copyOf(links);
+    }
+
     void start(String nodeId) {
         for (int i = 0; i < COUNT; i++) {
             threads.add(

@@ -34,9 +34,13 @@ final class ChannelTls {
         tls.onUpdate(this::closePlainIfRequired);
     }
 
+    boolean connectsWithTls() {
+        return tls.mode().connectsWithTls();
+    }
+
     /** Adds the first handler of an outgoing connection, if the mode needs one. */
     void initClient(Channel channel) {
-        if (tls.mode().connectsWithTls()) {
+        if (connectsWithTls()) {
             channel.pipeline().addLast(handler(true));
         } else {
             trackPlain(channel);
@@ -57,7 +61,7 @@ final class ChannelTls {
 
     /** Whether an outgoing connection is of the kind that the mode asks for now. */
     boolean matchesMode(Channel channel) {
-        return isEncrypted(channel) == tls.mode().connectsWithTls();
+        return isEncrypted(channel) == connectsWithTls();
     }
 
     /** Whether messages of a connection may be handled now. */

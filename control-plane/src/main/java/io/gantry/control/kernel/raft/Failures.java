@@ -1,10 +1,7 @@
 package io.gantry.control.kernel.raft;
 
-import java.io.IOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
-import org.apache.ratis.protocol.exceptions.RaftException;
 
 /** What is behind an exception. */
 final class Failures {
@@ -16,12 +13,5 @@ final class Failures {
         boolean wrapped =
                 failure instanceof CompletionException || failure instanceof ExecutionException;
         return wrapped && cause != null ? unwrap(cause) : failure;
-    }
-
-    /** Whether the connection is to blame, as against an answer of the other node. */
-    static boolean ofConnection(Throwable failure) {
-        return failure instanceof IOException
-                && (!(failure instanceof RaftException)
-                        || failure instanceof AlreadyClosedException);
     }
 }

@@ -29,10 +29,13 @@ final class GatedNetty implements RpcType {
     private static final String GATE = "gate";
     private static final String NOTICES = "notices";
     private static final String TLS = "tls";
+    private static final String OUTGOING = "outgoing";
 
-    static Parameters parameters(DurabilityGate gate, CommitNotices notices, ChannelTls tls) {
+    static Parameters parameters(
+            DurabilityGate gate, CommitNotices notices, ChannelTls tls, PeerConnections outgoing) {
         var parameters = new Parameters();
         parameters.put(TLS, tls, ChannelTls.class);
+        parameters.put(OUTGOING, outgoing, PeerConnections.class);
         parameters.put(GATE, gate, DurabilityGate.class);
         parameters.put(NOTICES, notices, CommitNotices.class);
         return parameters;
@@ -47,11 +50,13 @@ final class GatedNetty implements RpcType {
     public ServerFactory newFactory(Parameters parameters) {
         return new Factory(
                 parameters.getNonNull(TLS, ChannelTls.class),
+                parameters.getNonNull(OUTGOING, PeerConnections.class),
                 parameters.getNonNull(GATE, DurabilityGate.class),
                 parameters.getNonNull(NOTICES, CommitNotices.class));
     }
 
-    private record Factory(ChannelTls tls, DurabilityGate gate, CommitNotices notices)
+    private record Factory(
+            ChannelTls tls, PeerConnections outgoing, DurabilityGate gate, CommitNotices notices)
             implements ServerFactory {
         @Override
         public SupportedRpcType getRpcType() {
@@ -81,7 +86,7 @@ final class GatedNetty implements RpcType {
                                                 gate.install(server, snapshot);
                                         default -> null;
                                     });
-            RaftServerRpc others = new RaftTransport(gated, tls);
+            RaftServerRpc others = new RaftTransport(gated, tls, outgoing);
             return wrap(
                     RaftServerRpc.class,
                     others,

@@ -32,6 +32,7 @@ final class NodeParts implements ReplicaStateMachine.Events {
     final boolean founds;
     final DurabilityGate gate;
     final ChannelTls tls;
+    final PeerConnections outgoing;
     final AtomicBoolean deserted = new AtomicBoolean();
     private final CommitNotices notices;
     final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -64,6 +65,7 @@ final class NodeParts implements ReplicaStateMachine.Events {
         loop = new LoopThread("raft-" + config.id());
         applied = new AppliedIndex(loop);
         tls = new ChannelTls(nodeTls);
+        outgoing = new PeerConnections("raft-out-" + config.id(), tls);
         notices = new CommitNotices(loop);
         machine = new ReplicaStateMachine(config, directory.seed(), applied, this);
         machine.witness(witness);
@@ -74,10 +76,11 @@ final class NodeParts implements ReplicaStateMachine.Events {
                             .setGroup(initial)
                             .setStateMachine(machine)
                             .setProperties(RatisSettings.of(config, directory.raft()))
-                            .setParameters(GatedNetty.parameters(gate, notices, tls))
+                            .setParameters(GatedNetty.parameters(gate, notices, tls, outgoing))
                             .setOption(RaftStorage.StartupOption.RECOVER)
                             .build();
         } catch (IOException | RuntimeException failed) {
+            outgoing.close();
             loop.close();
             throw failed;
         }

@@ -16,6 +16,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelFuture;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInitializer;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.SimpleChannelInboundHandler;
 import org.apache.ratis.util.IOUtils;
@@ -44,6 +45,9 @@ final class PeerConnection implements Closeable {
                 new Bootstrap()
                         .group(loops)
                         .channel(NettyUtils.getSocketChannelClass(loops))
+                        .option(
+                                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                                (int) RatisSettings.RPC_TIMEOUT.toMillis())
                         .handler(new Initializer())
                         .connect(NetUtils.createSocketAddr(peer.getAddress()));
         channel = connecting.channel();

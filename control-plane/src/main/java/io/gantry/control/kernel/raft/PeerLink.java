@@ -39,6 +39,10 @@ final class PeerLink implements AutoCloseable {
         this.connections = new PeerConnections("raft-link-" + group.self(), tls);
     }
 
+    PeerConnections connections() {
+        return connections;
+    }
+
     /** The answer of {@code request.getServerId()}, or whatever went wrong on the way. */
     CompletableFuture<RaftClientReply> send(RaftClientRequest request) {
         RaftPeer peer = group.members().find(request.getServerId());
@@ -48,14 +52,7 @@ final class PeerLink implements AutoCloseable {
         }
         // Does nothing if the peer is known.
         connections.addRaftPeers(List.of(peer));
-        return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(this::call, CONNECTING)
-                .whenComplete(
-                        (reply, failure) -> {
-                            if (failure != null) {
-                                forget(request.getServerId(), failure);
-                            }
-                        });
+        return CompletableFuture.completedFuture(request).thenComposeAsync(this::call, CONNECTING);
     }
 
     private CompletableFuture<RaftClientReply> call(RaftClientRequest request) {
@@ -64,20 +61,24 @@ final class PeerLink implements AutoCloseable {
                         .setRaftClientRequest(ClientProtoUtils.toRaftClientRequestProto(request))
                         .build();
         try {
-            return connections
-                    .to(request.getServerId())
+            PeerConnection connection = connections.to(request.getServerId());
+            return connection
                     .send(request.getCallId(), message)
                     .orTimeout(RatisSettings.RPC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .exceptionallyCompose(
-                            failure ->
-                                    CompletableFuture.failedFuture(
-                                            failure instanceof TimeoutException
-                                                    ? new TimeoutIOException("no answer in time")
-                                                    : failure))
+                    .exceptionallyCompose(failure -> closeIfLate(connection, failure))
                     .thenCompose(PeerLink::toReply);
         } catch (IOException unreachable) {
             return CompletableFuture.failedFuture(unreachable);
         }
+    }
+
+    private static <T> CompletableFuture<T> closeIfLate(
+            PeerConnection connection, Throwable failure) {
+        if (failure instanceof TimeoutException) {
+            connection.close();
+            return CompletableFuture.failedFuture(new TimeoutIOException("no answer in time"));
+        }
+        return CompletableFuture.failedFuture(failure);
     }
 
     /** Fails if the node is not a leader that is ready. */
@@ -95,12 +96,6 @@ final class PeerLink implements AutoCloseable {
     /** Closes the connection to a node that did not answer; requests on it fail. */
     void reset(RaftPeerId peer) {
         CONNECTING.execute(() -> connections.resetProxy(peer));
-    }
-
-    private void forget(RaftPeerId peer, Throwable failure) {
-        Throwable cause = Failures.unwrap(failure);
-        CONNECTING.execute(
-                () -> connections.handleException(peer, cause, Failures.ofConnection(cause)));
     }
 
     @Override

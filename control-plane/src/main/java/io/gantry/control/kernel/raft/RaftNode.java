@@ -185,6 +185,10 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
         carriers.start(config.id());
         roles.start();
         disk.start();
+        var pools = new ArrayList<>(List.of(parts.outgoing));
+        links.forEach(link -> pools.add(link.connections()));
+        carriers.links().forEach(link -> pools.add(link.connections()));
+        new Preconnector(group, parts.tls, pools, parts.loop).start();
         if (parts.founds) {
             founding.start();
         }

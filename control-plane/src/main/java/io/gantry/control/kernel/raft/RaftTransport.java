@@ -43,8 +43,8 @@ final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, PeerCon
     private final EventLoopGroup loops;
     private volatile @Nullable Channel listener;
 
-    RaftTransport(RaftServer server, ChannelTls tls) {
-        super(server::getId, id -> new PeerConnections("raft-out-" + id, tls));
+    RaftTransport(RaftServer server, ChannelTls tls, PeerConnections outgoing) {
+        super(server::getId, _ -> outgoing);
         this.server = server;
         this.tls = tls;
         this.address =

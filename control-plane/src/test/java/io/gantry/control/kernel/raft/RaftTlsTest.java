@@ -2,14 +2,17 @@ package io.gantry.control.kernel.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.net.TestPorts;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.CertificateAuthority.Issued;
 import io.gantry.control.kernel.tls.CertificateAuthority.Use;
+import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.kernel.tls.TlsMode;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
@@ -136,6 +139,21 @@ class RaftTlsTest {
             assertThat(silent.getInputStream().readAllBytes()).isEmpty();
             // At most an alert, and then the end; a timeout would throw.
             assertThat(stalled.getInputStream().readAllBytes().length).isLessThan(32);
+        }
+    }
+
+    @Test
+    void preconnectingStartsAHandshakeWithoutARequest() throws Exception {
+        var tls = NodeTls.off();
+        tls.update(authority, TlsMode.PREFER);
+        try (var peer = new ServerSocket(TestPorts.reserve(), 1, InetAddress.getLoopbackAddress());
+                var pool = new PeerConnections("test", new ChannelTls(tls))) {
+            peer.setSoTimeout(30_000);
+            pool.preconnect(
+                    Group.peer(new RaftConfig.Peer("n2", "127.0.0.1", peer.getLocalPort())));
+            try (Socket accepted = peer.accept()) {
+                assertThat(accepted.getInputStream().readNBytes(2)).containsExactly(0x16, 3);
+            }
         }
     }
 

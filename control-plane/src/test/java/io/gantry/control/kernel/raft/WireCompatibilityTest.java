@@ -109,7 +109,8 @@ class WireCompatibilityTest {
             String id, int port, CertificateAuthority issuer, TlsMode mode) {
         var tls = new NodeTls(id, List.of("127.0.0.1"), Clock.system());
         tls.update(issuer, mode);
-        return new RaftTransport(server(id, port), new ChannelTls(tls));
+        var channels = new ChannelTls(tls);
+        return new RaftTransport(server(id, port), channels, new PeerConnections(id, channels));
     }
 
     private static RaftServer server(String id, int port) {
