@@ -177,6 +177,10 @@ public final class OperatorApi {
             AtomicReference<Identity> asker,
             Function<Identity, HttpReply> whenAllowed) {
         try {
+            OperatorCall call = calls.get(name(request));
+            if (call != null && !call.needsSignature()) {
+                return whenAllowed.apply(Identity.ANONYMOUS);
+            }
             Identity identity = authentication.authenticate(request);
             asker.set(identity);
             authorization.accept(Caller.of(identity, request), name(request));

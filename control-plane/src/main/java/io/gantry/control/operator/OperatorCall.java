@@ -16,4 +16,9 @@ public interface OperatorCall {
     default JsonNode answer(JsonNode request, Identity caller) {
         return answer(request);
     }
+
+    /** False for a call that authenticates its caller itself, by what the request holds. */
+    default boolean needsSignature() {
+        return true;
+    }
 }

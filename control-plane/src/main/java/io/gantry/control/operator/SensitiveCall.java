@@ -26,6 +26,11 @@ public record SensitiveCall(OperatorCall call, Set<String> disclosed) implements
         return call.answer(request, caller);
     }
 
+    @Override
+    public boolean needsSignature() {
+        return call.needsSignature();
+    }
+
     /** A request or reply body for observers; empty if it is not JSON. */
     byte[] redact(byte[] body) {
         try {

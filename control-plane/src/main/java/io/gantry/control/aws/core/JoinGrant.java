@@ -1,0 +1,46 @@
+package io.gantry.control.aws.core;
+
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.kernel.state.Table;
+import io.gantry.control.kernel.state.Tx;
+import java.time.Duration;
+
+/**
+ * What one join token permits, and until when.
+ *
+ * @param hash of the token's secret
+ * @param node whether it joins nodes; otherwise it joins workers to the cluster in the region
+ */
+public record JoinGrant(String hash, boolean node, AccountRegion region, String cluster, long expiresAtMillis) {
+    public static final int LEVEL = 2;
+    public static final Table<String, JoinGrant> TABLE = Table.of("joinGrants", JoinGrant.class, JoinGrant::hash, Table.Scope.INSTALLATION);
+
+    private static final int MAX_VALID = 1_000;
+
+    /** Stores a grant, and deletes the expired ones. */
+    public record Create(JoinGrant grant) implements Command {}
+
+    public static void declare(Schema.Builder schema) {
+        schema.tables(TABLE).command("joinGrant+", LEVEL, Create.class, JoinGrant::create);
+    }
+
+    public boolean expiredAt(long nowMillis) {
+        return nowMillis >= expiresAtMillis;
+    }
+
+    private static Reply create(Tx tx, Create create) {
+        for (JoinGrant old : tx.get(TABLE).values().toList()) {
+            if (old.expiredAt(tx.nowMillis())) {
+                tx.remove(TABLE, old.hash());
+            }
+        }
+        if (tx.get(TABLE).size() >= MAX_VALID) {
+            return new Reply.Refused(Reply.Cause.CONFLICT, "There are %d valid join tokens, which is the limit. One token can join any number of machines.".formatted(MAX_VALID));
+        }
+        tx.put(TABLE, create.grant());
+        return Reply.DONE;
+    }
+}
