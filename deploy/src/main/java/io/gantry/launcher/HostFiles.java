@@ -1,5 +1,7 @@
 package io.gantry.launcher;
 
+import io.gantry.common.disk.DirectoryCheck;
+import java.util.Objects;
 import io.gantry.common.disk.WholeFile;
 import io.gantry.common.http.CaBundle;
 import io.gantry.control.kernel.tls.CertificateAuthority;

@@ -1,5 +1,8 @@
 package io.gantry.launcher;
 
+import io.gantry.common.config.Settings;
+import java.nio.file.Path;
+import java.util.Map;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.JoinToken;

@@ -1,5 +1,6 @@
 package io.gantry.launcher;
 
+import java.util.stream.Stream;
 import io.gantry.control.kernel.tls.JoinToken.Role;
 import java.time.Duration;
 import java.util.List;

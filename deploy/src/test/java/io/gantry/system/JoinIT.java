@@ -1,5 +1,6 @@
 package io.gantry.system;
 
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.system.GantryScript.Result;

@@ -179,7 +179,10 @@ public final class OperatorApi {
         try {
             OperatorCall call = calls.get(name(request));
             if (call != null && !call.needsSignature()) {
-                return whenAllowed.apply(Identity.ANONYMOUS);
+                HttpReply reply = whenAllowed.apply(Identity.ANONYMOUS);
+                // As with signatures, only callers who have authenticated are audited.
+                asker.set(Identity.ANONYMOUS);
+                return reply;
             }
             Identity identity = authentication.authenticate(request);
             asker.set(identity);
