@@ -10,6 +10,7 @@ import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.aws.auth.PrincipalSource;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.core.FaultState;
+import io.gantry.control.aws.core.JoinGrant;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.services.codedeploy.CodeDeployModule;
@@ -50,6 +51,7 @@ public final class Modules implements Schema.Source {
         SsmState.declare(schema);
         SecretsState.declare(schema);
         IamState.declare(schema);
+        JoinGrant.declare(schema);
     }
 
     /** Creates the services of a node. */

@@ -1,8 +1,6 @@
 package io.gantry.launcher;
 
 import io.gantry.common.disk.DirectoryCheck;
-import java.util.Objects;
-import io.gantry.common.disk.WholeFile;
 import io.gantry.common.http.CaBundle;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.JoinToken;
@@ -10,7 +8,6 @@ import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.launcher.Member.Kind;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,11 +18,13 @@ import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The files that {@code gantry init} and {@code gantry join} keep on a machine. A service's configuration is written last, so a service that has one is complete.
+ * The files that {@code gantry init} and {@code gantry join} keep on a machine. A service's
+ * configuration is written last, so a service that has one is complete.
  *
  * @param root the directory that holds {@code etc} and {@code var}
  */
@@ -67,14 +66,18 @@ record HostFiles(Path root) {
         try {
             Path lock = root.resolve("var/lib/gantry/.lock");
             createParents(lock);
-            try (var channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            try (var channel =
+                    FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 if (channel.tryLock() == null) {
-                    throw new Failure("Another \"gantry init\" or \"gantry join\" is running on this machine.");
+                    throw new Failure(
+                            "Another \"gantry init\" or \"gantry join\" is running on this machine.");
                 }
                 work.run();
             }
         } catch (AccessDeniedException denied) {
-            throw new Failure("No permission for %s: run this command as root.".formatted(denied.getFile()), denied);
+            throw new Failure(
+                    "No permission for %s: run this command as root.".formatted(denied.getFile()),
+                    denied);
         } catch (IOException failure) {
             throw new Failure("Cannot set this machine up: " + failure.getMessage(), failure);
         }
@@ -83,11 +86,15 @@ record HostFiles(Path root) {
     /**
      * Whether a service is set up already.
      *
-     * @throws Failure if the machine has files of another installation than that of the pinned authority
+     * @throws Failure if the machine has files of another installation than that of the pinned
+     *     authority
      */
     boolean isInstalled(Kind kind, String pin) throws IOException {
         for (Path file : List.of(authority(), tls().certificate())) {
-            if (Files.exists(file) && CaBundle.read(file).certificates().stream().map(JoinToken::pinOf).noneMatch(pin::equals)) {
+            if (Files.exists(file)
+                    && CaBundle.read(file).certificates().stream()
+                            .map(JoinToken::pinOf)
+                            .noneMatch(pin::equals)) {
                 throw existing(file);
             }
         }
@@ -99,7 +106,8 @@ record HostFiles(Path root) {
         }
         if (Files.exists(data(kind))) {
             try (Stream<Path> entries = Files.list(data(kind))) {
-                if (entries.anyMatch(entry -> !entry.endsWith("tls") && !entry.endsWith("lost+found"))) {
+                if (entries.anyMatch(
+                        entry -> !entry.endsWith("tls") && !entry.endsWith("lost+found"))) {
                     throw existing(data(kind));
                 }
             }
@@ -108,7 +116,9 @@ record HostFiles(Path root) {
     }
 
     static Failure existing(Path file) {
-        return new Failure("%s belongs to an existing installation. Nothing was changed; \"Removing Gantry\" in README.md says how to start again.".formatted(file));
+        return new Failure(
+                "%s belongs to an existing installation. Nothing was changed; \"Removing Gantry\" in README.md says how to start again."
+                        .formatted(file));
     }
 
     void writeAuthority(X509Certificate certificate) throws IOException {
@@ -116,22 +126,35 @@ record HostFiles(Path root) {
             return;
         }
         try {
-            write(authority(), CertificateAuthority.pem("CERTIFICATE", certificate.getEncoded()), PUBLIC);
+            write(
+                    authority(),
+                    CertificateAuthority.pem("CERTIFICATE", certificate.getEncoded()),
+                    PUBLIC);
         } catch (CertificateEncodingException impossible) {
             throw new IllegalStateException(impossible);
         }
     }
 
     void writeConfig(Kind kind, Map<String, Object> settings) throws IOException {
-        var text = new StringBuilder("# All settings are explained in conf/%s.yaml of the package.\n".formatted(kind.command()));
+        var text =
+                new StringBuilder(
+                        "# All settings are explained in conf/%s.yaml of the package.\n"
+                                .formatted(kind.command()));
         // JSON values are YAML, and need no further quoting.
-        settings.forEach((name, value) -> text.append(name).append(": ").append(JsonMapper.shared().writeValueAsString(value)).append('\n'));
+        settings.forEach(
+                (name, value) ->
+                        text.append(name)
+                                .append(": ")
+                                .append(JsonMapper.shared().writeValueAsString(value))
+                                .append('\n'));
         write(config(kind), text.toString(), "rw-r-----");
     }
 
     /** Replaces a file atomically; it is never more widely readable than its permissions say. */
     static void write(Path file, String text, String permissions) throws IOException {
-        Path fresh = Files.writeString(Files.createTempFile(createParents(file), "gantry", ".new"), text);
+        Path fresh =
+                Files.writeString(
+                        Files.createTempFile(createParents(file), "gantry", ".new"), text);
         Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString(permissions));
         try (var channel = FileChannel.open(fresh, StandardOpenOption.READ)) {
             channel.force(true);
@@ -145,7 +168,8 @@ record HostFiles(Path root) {
         Path parent = Objects.requireNonNull(file.getParent());
         if (!Files.isDirectory(parent)) {
             createParents(parent);
-            Files.setPosixFilePermissions(Files.createDirectory(parent), PosixFilePermissions.fromString("rwxr-xr-x"));
+            Files.setPosixFilePermissions(
+                    Files.createDirectory(parent), PosixFilePermissions.fromString("rwxr-xr-x"));
         }
         return parent;
     }

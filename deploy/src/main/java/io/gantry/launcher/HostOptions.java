@@ -11,25 +11,38 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The name, address and directories of the machine that is set up. */
 final class HostOptions {
-    private static final Pattern CONTAINER_DEVICE = Pattern.compile("(docker|podman|cni|virbr|veth|gvpc|br-[0-9a-f]{12}).*");
+    private static final Pattern CONTAINER_DEVICE =
+            Pattern.compile("(docker|podman|cni|virbr|veth|gvpc|br-[0-9a-f]{12}).*");
     private static final int NODE_PORTS = 3;
 
-    @Option(names = "--address", paramLabel = "HOST", description = "IPv4 address or DNS name at which the other machines reach this one (default: detected)")
+    @Option(
+            names = "--address",
+            paramLabel = "HOST",
+            description =
+                    "IPv4 address or DNS name at which the other machines reach this one (default: detected)")
     private @Nullable String address;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "the first of a node's three ports (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "the first of a node's three ports (default: ${DEFAULT-VALUE})")
     private int port = 8700;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "of the node or worker (default: from its address, such as ip-10-0-0-1)")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "of the node or worker (default: from its address, such as ip-10-0-0-1)")
     private @Nullable String name;
 
-    @Option(names = "--root", paramLabel = "DIR", description = "keep etc and var below this directory, and do not use systemd")
+    @Option(
+            names = "--root",
+            paramLabel = "DIR",
+            description = "keep etc and var below this directory, and do not use systemd")
     private Path root = Path.of("/");
 
     /** A validated name and address. */
@@ -47,7 +60,10 @@ final class HostOptions {
                     socket.setReuseAddress(true);
                     socket.bind(new InetSocketAddress(ip, each));
                 } catch (IOException taken) {
-                    throw new Failure("Cannot listen on %s:%d (%s). Free the port, or choose others with --port.".formatted(host, each, taken.getMessage()), taken);
+                    throw new Failure(
+                            "Cannot listen on %s:%d (%s). Free the port, or choose others with --port."
+                                    .formatted(host, each, taken.getMessage()),
+                            taken);
                 }
             }
         }
@@ -63,17 +79,28 @@ final class HostOptions {
      * @param detected the default address; null for the machine's only one
      */
     Identity identity(@Nullable String detected) throws IOException {
-        String host = address != null ? address.strip() : detected != null ? detected : onlyAddress();
+        String host =
+                address != null ? address.strip() : detected != null ? detected : onlyAddress();
         InetAddress ip = localIp(host);
-        String chosen = name != null ? name.strip() : host.equals(ip.getHostAddress()) ? "ip-" + host.replace('.', '-') : host.split("\\.", -1)[0];
+        String chosen =
+                name != null
+                        ? name.strip()
+                        : host.equals(ip.getHostAddress())
+                                ? "ip-" + host.replace('.', '-')
+                                : host.split("\\.", -1)[0];
         if (!chosen.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
-            throw new Failure("--name takes 1 to 63 letters, digits, hyphens and underscores, not '%s'.".formatted(chosen));
+            throw new Failure(
+                    "--name takes 1 to 63 letters, digits, hyphens and underscores, not '%s'."
+                            .formatted(chosen));
         }
         return new Identity(chosen, host, ip, port);
     }
 
     private static InetAddress localIp(String host) throws IOException {
-        var invalid = new Failure("'%s' is not an IPv4 address or a DNS name of this machine. Name one with --address, without a port.".formatted(host));
+        var invalid =
+                new Failure(
+                        "'%s' is not an IPv4 address or a DNS name of this machine. Name one with --address, without a port."
+                                .formatted(host));
         if (!host.matches("[A-Za-z0-9.-]+")) {
             throw invalid;
         }
@@ -92,12 +119,18 @@ final class HostOptions {
     private static String onlyAddress() throws IOException {
         List<String> found = new ArrayList<>();
         for (NetworkInterface device : NetworkInterface.networkInterfaces().toList()) {
-            if (device.isUp() && !device.isLoopback() && !CONTAINER_DEVICE.matcher(device.getName()).matches()) {
-                device.inetAddresses().filter(ip -> ip instanceof Inet4Address && !ip.isLinkLocalAddress()).forEach(ip -> found.add(ip.getHostAddress()));
+            if (device.isUp()
+                    && !device.isLoopback()
+                    && !CONTAINER_DEVICE.matcher(device.getName()).matches()) {
+                device.inetAddresses()
+                        .filter(ip -> ip instanceof Inet4Address && !ip.isLinkLocalAddress())
+                        .forEach(ip -> found.add(ip.getHostAddress()));
             }
         }
         if (found.size() != 1) {
-            throw new Failure("Say with --address at which address the other machines reach this one. It has: %s.".formatted(found.isEmpty() ? "none" : String.join(", ", found)));
+            throw new Failure(
+                    "Say with --address at which address the other machines reach this one. It has: %s."
+                            .formatted(found.isEmpty() ? "none" : String.join(", ", found)));
         }
         return found.getFirst();
     }

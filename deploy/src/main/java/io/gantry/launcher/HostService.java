@@ -15,7 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a machine's node or worker as a systemd unit, or in the background where systemd does not run.
+ * Runs a machine's node or worker as a systemd unit, or in the background where systemd does not
+ * run.
  *
  * @param home where the package is unpacked
  */
@@ -27,20 +28,26 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
     static HostService of(HostFiles files, Kind kind, Progress progress) throws IOException {
         Path home = Distribution.own().home();
         if (!Files.isDirectory(home.resolve("systemd"))) {
-            throw new Failure("This command needs the package: make it with \"./gantry package\", unpack it in /opt and run its bin/gantry.");
+            throw new Failure(
+                    "This command needs the package: make it with \"./gantry package\", unpack it in /opt and run its bin/gantry.");
         }
         // Upgrades move the link.
         boolean linked = Files.exists(LINK) && Files.isSameFile(LINK, home);
         var service = new HostService(files, kind, linked ? LINK : home, progress);
         String path = service.home().toString();
-        if (service.hasSystemd() && (!path.matches("[\\w./+-]+") || path.matches("/(home|root|tmp|var/tmp)(/.*)?"))) {
-            throw new Failure("The systemd units cannot run Gantry from %s: unpack the package in /opt.".formatted(home));
+        if (service.hasSystemd()
+                && (!path.matches("[\\w./+-]+")
+                        || path.matches("/(home|root|tmp|var/tmp)(/.*)?"))) {
+            throw new Failure(
+                    "The systemd units cannot run Gantry from %s: unpack the package in /opt."
+                            .formatted(home));
         }
         return service;
     }
 
     private boolean hasSystemd() {
-        return files.root().getNameCount() == 0 && Files.isDirectory(Path.of("/run/systemd/system"));
+        return files.root().getNameCount() == 0
+                && Files.isDirectory(Path.of("/run/systemd/system"));
     }
 
     private String unit() {
@@ -71,7 +78,11 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
 
     private void startUnit() throws IOException {
         if (kind == Kind.CONTROL_PLANE) {
-            Tool.run("", List.of("systemd-sysusers", home.resolve("systemd/gantry.sysusers.conf").toString()));
+            Tool.run(
+                    "",
+                    List.of(
+                            "systemd-sysusers",
+                            home.resolve("systemd/gantry.sysusers.conf").toString()));
             Tool.run("", List.of("chgrp", "gantry", files.config(kind).toString()));
             // systemd gives the data directory to the unit's user, with all that it holds.
         }
@@ -82,20 +93,35 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
 
     private void startInBackground() throws IOException {
         HostFiles.createParents(log());
-        var builder = new ProcessBuilder("setsid", home.resolve("bin/gantry").toString(), kind.command(), "--config", files.config(kind).toString())
-                .directory(new File("/"))
-                .redirectErrorStream(true)
-                .redirectInput(new File("/dev/null"))
-                .redirectOutput(Redirect.appendTo(log().toFile()));
+        var builder =
+                new ProcessBuilder(
+                                "setsid",
+                                home.resolve("bin/gantry").toString(),
+                                kind.command(),
+                                "--config",
+                                files.config(kind).toString())
+                        .directory(new File("/"))
+                        .redirectErrorStream(true)
+                        .redirectInput(new File("/dev/null"))
+                        .redirectOutput(Redirect.appendTo(log().toFile()));
         // As under systemd, the caller's variables do not override the configuration.
-        builder.environment().keySet().removeIf(name -> name.startsWith("AWS_") ? !name.equals("AWS_EC2_METADATA_DISABLED") : name.startsWith("GANTRY_"));
+        builder.environment()
+                .keySet()
+                .removeIf(
+                        name ->
+                                name.startsWith("AWS_")
+                                        ? !name.equals("AWS_EC2_METADATA_DISABLED")
+                                        : name.startsWith("GANTRY_"));
         long pid = builder.start().pid();
         HostFiles.write(pidFile(), ProcessId.of(pid) + "\n", HostFiles.PUBLIC);
-        progress.done("without systemd, the %s runs in the background as process %d and logs to %s; after a reboot, run this command again".formatted(kind.command(), pid, log()));
+        progress.done(
+                "without systemd, the %s runs in the background as process %d and logs to %s; after a reboot, run this command again"
+                        .formatted(kind.command(), pid, log()));
     }
 
     private @Nullable ProcessId process() throws IOException {
-        ProcessId known = Files.exists(pidFile()) ? ProcessId.parse(Files.readString(pidFile())) : null;
+        ProcessId known =
+                Files.exists(pidFile()) ? ProcessId.parse(Files.readString(pidFile())) : null;
         return known != null && known.runs() ? known : null;
     }
 
@@ -109,14 +135,32 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
             }
             Patience.rest(200);
         }
-        String lines = hasSystemd() ? Tool.run("", List.of("journalctl", "--no-pager", "-o", "cat", "-n", "10", "-u", unit())) : String.join("\n", LogFile.lastLines(log(), 10));
-        throw new Failure("The %s did not %s. Correct the cause and run this command again. Its log ends with:%n%s".formatted(kind.command(), what, lines));
+        String lines =
+                hasSystemd()
+                        ? Tool.run(
+                                "",
+                                List.of(
+                                        "journalctl",
+                                        "--no-pager",
+                                        "-o",
+                                        "cat",
+                                        "-n",
+                                        "10",
+                                        "-u",
+                                        unit()))
+                        : String.join("\n", LogFile.lastLines(log(), 10));
+        throw new Failure(
+                "The %s did not %s. Correct the cause and run this command again. Its log ends with:%n%s"
+                        .formatted(kind.command(), what, lines));
     }
 
     /** The body of a service's page; null unless it answers with status 200. */
     static @Nullable String get(HttpClient http, HttpRequest.Builder request) {
         try {
-            var response = http.send(request.timeout(Duration.ofSeconds(5)).build(), BodyHandlers.ofString());
+            var response =
+                    http.send(
+                            request.timeout(Duration.ofSeconds(5)).build(),
+                            BodyHandlers.ofString());
             return response.statusCode() == 200 ? response.body() : null;
         } catch (IOException notYet) {
             return null;

@@ -1,31 +1,38 @@
 package io.gantry.launcher;
 
 import io.gantry.common.config.Settings;
-import java.nio.file.Path;
-import java.util.Map;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.JoinToken;
 import io.gantry.launcher.Member.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Founds an installation on this machine. */
-@Command(name = "init", description = {
-    "Found an installation with TLS, with this machine as its first node.",
-    "Prints the commands that join other machines. Run again, it starts the node if it is stopped and prints new tokens."})
+@Command(
+        name = "init",
+        description = {
+            "Found an installation with TLS, with this machine as its first node.",
+            "Prints the commands that join other machines. Run again, it starts the node if it is stopped and prints new tokens."
+        })
 final class InitCommand implements Callable<Integer> {
     @Mixin private final HostOptions host = new HostOptions();
 
-    @Option(names = "--region", paramLabel = "REGION", description = "the installation's home region, which never changes (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--region",
+            paramLabel = "REGION",
+            description =
+                    "the installation's home region, which never changes (default: ${DEFAULT-VALUE})")
     private String region = "us-east-1";
 
     @Override
@@ -41,7 +48,8 @@ final class InitCommand implements Callable<Integer> {
         var progress = new Progress(System.out);
         HostService service = HostService.of(files, Kind.CONTROL_PLANE, progress);
         CertificateAuthority stored = files.tls().readAuthority();
-        CertificateAuthority authority = stored != null ? stored : CertificateAuthority.generate(Instant.now());
+        CertificateAuthority authority =
+                stored != null ? stored : CertificateAuthority.generate(Instant.now());
         String pin = JoinToken.pinOf(authority.certificate());
         var node = new NodeSetup(files, service, new PinnedTrust(pin).client());
         if (files.isInstalled(Kind.CONTROL_PLANE, pin)) {
@@ -51,14 +59,25 @@ final class InitCommand implements Callable<Integer> {
         } else {
             byte[] statusToken = new byte[16];
             new SecureRandom().nextBytes(statusToken);
-            node.write(host.identity(null), authority, List.of(), region, HexFormat.of().formatHex(statusToken));
+            node.write(
+                    host.identity(null),
+                    authority,
+                    List.of(),
+                    region,
+                    HexFormat.of().formatHex(statusToken));
         }
         ControlPlaneConfig config = node.config();
         node.start(config);
-        var remote = new Remote(node.http(), List.of(NodeSetup.url(NodeSetup.address(config))), node.awaitReady(config), config.region());
+        var remote =
+                new Remote(
+                        node.http(),
+                        List.of(NodeSetup.url(NodeSetup.address(config))),
+                        node.awaitReady(config),
+                        config.region());
         progress.done("the node %s is ready".formatted(config.node()));
         System.out.println();
-        TokenCommand.print(remote, List.of(JoinToken.Role.values()), "default", TokenCommand.DEFAULT_LIFETIME);
+        TokenCommand.print(
+                remote, List.of(JoinToken.Role.values()), "default", TokenCommand.DEFAULT_LIFETIME);
         System.out.printf(
                 """
                 To use the AWS CLI and gantry, here as root or elsewhere with copies of the two files:
@@ -68,7 +87,10 @@ final class InitCommand implements Callable<Integer> {
                   export AWS_SHARED_CREDENTIALS_FILE=%s
                   aws ecs list-clusters
                 """,
-                remote.nodes().getFirst(), config.region(), shellWord(files.authority()), shellWord(config.rootCredentials()));
+                remote.nodes().getFirst(),
+                config.region(),
+                shellWord(files.authority()),
+                shellWord(config.rootCredentials()));
     }
 
     private static String shellWord(Path file) {

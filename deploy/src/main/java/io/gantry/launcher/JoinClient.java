@@ -22,8 +22,19 @@ final class JoinClient {
 
     JoinClient(JoinToken token, List<String> addresses) {
         this.token = token;
-        nodes = addresses.stream().filter(text -> !text.isBlank()).map(text -> RemoteOptions.node(text.strip()))
-                .map(uri -> NodeSetup.url(uri.getHost() + ':' + (uri.getPort() < 0 ? 8700 : uri.getPort()))).toList();
+        nodes =
+                addresses.stream()
+                        .filter(text -> !text.isBlank())
+                        .map(text -> RemoteOptions.node(text.strip()))
+                        .map(
+                                uri ->
+                                        NodeSetup.url(
+                                                uri.getHost()
+                                                        + ':'
+                                                        + (uri.getPort() < 0
+                                                                ? 8700
+                                                                : uri.getPort())))
+                        .toList();
         if (nodes.isEmpty() || nodes.stream().anyMatch(uri -> uri.getPort() > 65_535)) {
             throw new Failure("Name a node as HOST:PORT, such as 10.0.0.1:8700.");
         }
@@ -63,7 +74,9 @@ final class JoinClient {
         /** A node that has lost its data must not come back as the same member. */
         void requireNoMember(HostOptions.Identity self) {
             if (reply.path("nodes").has(self.name()) || addresses().contains(self.address())) {
-                throw new Failure("The installation has a node named %s or at %s. If it is lost, run \"gantry members remove\" for it; then join with a new --name.".formatted(self.name(), self.address()));
+                throw new Failure(
+                        "The installation has a node named %s or at %s. If it is lost, run \"gantry members remove\" for it; then join with a new --name."
+                                .formatted(self.name(), self.address()));
             }
         }
 
@@ -99,7 +112,8 @@ final class JoinClient {
     }
 
     Grant redeem(String name) {
-        JsonNode request = JsonNodeFactory.instance.objectNode().put("token", token.text()).put("name", name);
+        JsonNode request =
+                JsonNodeFactory.instance.objectNode().put("token", token.text()).put("name", name);
         return new Grant(new ApiClient(http, nodes, NO_KEY, "us-east-1").operate("join", request));
     }
 }

@@ -1,38 +1,37 @@
 package io.gantry.launcher;
 
-import io.gantry.common.config.Settings;
 import io.gantry.control.ControlPlaneConfig;
-import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.JoinToken;
 import io.gantry.launcher.Member.Kind;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.nio.file.Files;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import software.amazon.awssdk.services.ecs.model.DiscoverPollEndpointRequest;
-import software.amazon.awssdk.services.ecs.model.DiscoverPollEndpointResponse;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Makes this machine a node or a worker of an installation. */
-@Command(name = "join", description = {
-    "Make this machine a node or a worker of an installation.",
-    "\"gantry init\" and \"gantry token\" print the whole command. Run again, it finishes what is left and changes no file."})
+@Command(
+        name = "join",
+        description = {
+            "Make this machine a node or a worker of an installation.",
+            "\"gantry init\" and \"gantry token\" print the whole command. Run again, it finishes what is left and changes no file."
+        })
 final class JoinCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "NODE", arity = "1", split = ",", description = "HOST:PORT of nodes of the installation")
+    @Parameters(
+            paramLabel = "NODE",
+            arity = "1",
+            split = ",",
+            description = "HOST:PORT of nodes of the installation")
     private List<String> addresses = new ArrayList<>();
 
-    @Option(names = "--token", required = true, paramLabel = "TOKEN", description = "says whether this becomes a node or a worker")
+    @Option(
+            names = "--token",
+            required = true,
+            paramLabel = "TOKEN",
+            description = "says whether this becomes a node or a worker")
     private String text = "";
 
     @Mixin private final HostOptions host = new HostOptions();
@@ -48,12 +47,17 @@ final class JoinCommand implements Callable<Integer> {
         var client = new JoinClient(token, addresses);
         var progress = new Progress(System.out);
         HostFiles files = host.files();
-        files.locked(() -> {
-            switch (token.role()) {
-                case NODE -> joinNode(client, HostService.of(files, Kind.CONTROL_PLANE, progress));
-                case WORKER -> joinWorker(client, HostService.of(files, Kind.WORKER, progress));
-            }
-        });
+        files.locked(
+                () -> {
+                    switch (token.role()) {
+                        case NODE ->
+                                joinNode(
+                                        client,
+                                        HostService.of(files, Kind.CONTROL_PLANE, progress));
+                        case WORKER ->
+                                joinWorker(client, HostService.of(files, Kind.WORKER, progress));
+                    }
+                });
         return 0;
     }
 
@@ -65,7 +69,12 @@ final class JoinCommand implements Callable<Integer> {
             HostOptions.Identity self = host.identity(client.handshake().localAddress());
             grant = client.redeem(self.name());
             grant.requireNoMember(self);
-            node.write(self, grant.authority(), grant.addresses(), grant.region(), grant.statusToken());
+            node.write(
+                    self,
+                    grant.authority(),
+                    grant.addresses(),
+                    grant.region(),
+                    grant.statusToken());
         }
         ControlPlaneConfig config = node.config();
         Credentials rootKey = Credentials.read(config.rootCredentials());
@@ -73,12 +82,22 @@ final class JoinCommand implements Callable<Integer> {
             rootKey = (grant != null ? grant : client.redeem(config.node())).key();
         }
         node.start(config);
-        var membership = new Membership(new Remote(client.http(), client.nodes(), rootKey, config.region()), service.progress());
-        if (membership.list().path("nodes").valueStream().noneMatch(each -> each.path("id").asString("").equals(config.node()))) {
+        var membership =
+                new Membership(
+                        new Remote(client.http(), client.nodes(), rootKey, config.region()),
+                        service.progress());
+        if (membership
+                .list()
+                .path("nodes")
+                .valueStream()
+                .noneMatch(each -> each.path("id").asString("").equals(config.node()))) {
             membership.add(config.node(), NodeSetup.address(config));
         }
         node.awaitReady(config);
-        service.progress().done("the node %s is ready, as one of %d".formatted(config.node(), membership.size()));
+        service.progress()
+                .done(
+                        "the node %s is ready, as one of %d"
+                                .formatted(config.node(), membership.size()));
     }
 
     private void joinWorker(JoinClient client, HostService service) throws IOException {

@@ -4,20 +4,16 @@ import io.gantry.common.config.Settings;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.CertificateAuthority;
-import io.gantry.control.kernel.tls.JoinToken;
 import io.gantry.control.kernel.tls.TlsMode;
 import io.gantry.launcher.Member.Kind;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Writes the files of a machine's node, starts it and waits for it. */
@@ -28,7 +24,13 @@ record NodeSetup(HostFiles files, HostService service, HttpClient http) {
      *
      * @param members the addresses of the nodes to join; none to found an installation
      */
-    void write(HostOptions.Identity self, CertificateAuthority authority, List<String> members, String region, String statusToken) throws IOException {
+    void write(
+            HostOptions.Identity self,
+            CertificateAuthority authority,
+            List<String> members,
+            String region,
+            String statusToken)
+            throws IOException {
         self.requireFreePorts();
         PrivateDirectory.ensure(files.data(Kind.CONTROL_PLANE));
         files.tls().write(authority);
@@ -66,18 +68,35 @@ record NodeSetup(HostFiles files, HostService service, HttpClient http) {
     /** Starts the node, and waits until it serves and knows which installation it belongs to. */
     void start(ControlPlaneConfig config) throws IOException {
         service.start();
-        service.await("start", () -> {
-            String status = get(config, "/status");
-            return status == null || JsonMapper.shared().readTree(status).path("group").asString("").isEmpty() ? null : status;
-        });
+        service.await(
+                "start",
+                () -> {
+                    String status = get(config, "/status");
+                    return status == null
+                                    || JsonMapper.shared()
+                                            .readTree(status)
+                                            .path("group")
+                                            .asString("")
+                                            .isEmpty()
+                            ? null
+                            : status;
+                });
     }
 
     /** Waits until the node has caught up, and returns the root key. */
     Credentials awaitReady(ControlPlaneConfig config) throws IOException {
-        return service.await("become ready", () -> get(config, "/readyz") == null ? null : Credentials.read(config.rootCredentials()));
+        return service.await(
+                "become ready",
+                () ->
+                        get(config, "/readyz") == null
+                                ? null
+                                : Credentials.read(config.rootCredentials()));
     }
 
     private @Nullable String get(ControlPlaneConfig config, String path) {
-        return HostService.get(http, HttpRequest.newBuilder(url(address(config)).resolve(path)).header("Authorization", "Bearer " + config.tls().statusToken()));
+        return HostService.get(
+                http,
+                HttpRequest.newBuilder(url(address(config)).resolve(path))
+                        .header("Authorization", "Bearer " + config.tls().statusToken()));
     }
 }

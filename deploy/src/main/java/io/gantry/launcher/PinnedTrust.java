@@ -35,16 +35,28 @@ record PinnedTrust(String pin) implements X509TrustManager {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.connect(new InetSocketAddress(node.getHost(), node.getPort()), TIMEOUT_MILLIS);
             socket.startHandshake();
-            return new Handshake(pinned(socket.getSession().getPeerCertificates()), socket.getLocalAddress().getHostAddress());
+            return new Handshake(
+                    pinned(socket.getSession().getPeerCertificates()),
+                    socket.getLocalAddress().getHostAddress());
         } catch (SSLException | CertificateException untrusted) {
-            throw new Failure("%s is not a node of the installation that made the token (%s). The token was not sent.".formatted(node.getAuthority(), untrusted.getMessage()), untrusted);
+            throw new Failure(
+                    "%s is not a node of the installation that made the token (%s). The token was not sent."
+                            .formatted(node.getAuthority(), untrusted.getMessage()),
+                    untrusted);
         } catch (IOException unreachable) {
-            throw new Failure("Cannot connect to %s (%s). Is that node running, and its port open?".formatted(node.getAuthority(), unreachable.getMessage()), unreachable);
+            throw new Failure(
+                    "Cannot connect to %s (%s). Is that node running, and its port open?"
+                            .formatted(node.getAuthority(), unreachable.getMessage()),
+                    unreachable);
         }
     }
 
     HttpClient client() {
-        return HttpClient.newBuilder().sslContext(context()).version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofMillis(TIMEOUT_MILLIS)).build();
+        return HttpClient.newBuilder()
+                .sslContext(context())
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofMillis(TIMEOUT_MILLIS))
+                .build();
     }
 
     private SSLContext context() {
@@ -58,12 +70,19 @@ record PinnedTrust(String pin) implements X509TrustManager {
     }
 
     private X509Certificate pinned(Certificate[] chain) throws CertificateException {
-        return Stream.of(chain).map(X509Certificate.class::cast).filter(each -> JoinToken.pinOf(each).equals(pin)).findFirst()
-                .orElseThrow(() -> new CertificateException("its certificate is from another authority"));
+        return Stream.of(chain)
+                .map(X509Certificate.class::cast)
+                .filter(each -> JoinToken.pinOf(each).equals(pin))
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new CertificateException(
+                                        "its certificate is from another authority"));
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    public void checkServerTrusted(X509Certificate[] chain, String type)
+            throws CertificateException {
         try {
             PeerTrust.of(pinned(chain)).checkServerTrusted(chain, type);
         } catch (GeneralSecurityException | IOException invalid) {
@@ -72,7 +91,8 @@ record PinnedTrust(String pin) implements X509TrustManager {
     }
 
     @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    public void checkClientTrusted(X509Certificate[] chain, String type)
+            throws CertificateException {
         throw new CertificateException("only servers are validated");
     }
 

@@ -17,11 +17,20 @@ import tools.jackson.databind.json.JsonMapper;
 /** Writes the files of a machine's worker, starts it and waits for it. */
 record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
 
-    void write(HostOptions.Identity self, X509Certificate authority, JoinClient.Grant grant) throws IOException {
+    void write(HostOptions.Identity self, X509Certificate authority, JoinClient.Grant grant)
+            throws IOException {
         files.writeAuthority(authority);
-        HostFiles.write(files.workerCredentials(), "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n".formatted(grant.key().accessKey(), grant.key().secret()), HostFiles.PRIVATE);
+        HostFiles.write(
+                files.workerCredentials(),
+                "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
+                        .formatted(grant.key().accessKey(), grant.key().secret()),
+                HostFiles.PRIVATE);
         Map<String, Object> settings = new LinkedHashMap<>();
-        settings.put("endpoints", grant.addresses().stream().map(address -> NodeSetup.url(address).toString()).toList());
+        settings.put(
+                "endpoints",
+                grant.addresses().stream()
+                        .map(address -> NodeSetup.url(address).toString())
+                        .toList());
         settings.put("ca-file", files.authority().toString());
         settings.put("credentials-file", files.workerCredentials().toString());
         settings.put("region", grant.region());
@@ -30,7 +39,10 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
         settings.put("awsvpc", "auto");
         settings.put("tunnel-address", self.ip().getHostAddress());
         files.writeConfig(Kind.WORKER, settings);
-        service.progress().done("wrote %s for the worker %s".formatted(files.config(Kind.WORKER), self.name()));
+        service.progress()
+                .done(
+                        "wrote %s for the worker %s"
+                                .formatted(files.config(Kind.WORKER), self.name()));
     }
 
     private Settings settings() {
@@ -39,15 +51,26 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
 
     /** Fails if the installation rejects the key that the worker has. */
     void validateKey(List<URI> nodes) {
-        Credentials key = Credentials.read(settings().path("CREDENTIALS_FILE", files.workerCredentials()));
+        Credentials key =
+                Credentials.read(settings().path("CREDENTIALS_FILE", files.workerCredentials()));
         if (key == null) {
             throw HostFiles.existing(files.config(Kind.WORKER));
         }
         try {
             new ApiClient(http, nodes, key, settings().text("REGION", "us-east-1"))
-                    .call(DiscoverPollEndpointRequest.builder().cluster(settings().text("CLUSTER", "default")).build(), DiscoverPollEndpointResponse.class);
+                    .call(
+                            DiscoverPollEndpointRequest.builder()
+                                    .cluster(settings().text("CLUSTER", "default"))
+                                    .build(),
+                            DiscoverPollEndpointResponse.class);
         } catch (ApiClient.RefusedException rejected) {
-            throw new Failure("%s%nTo join as a new worker, stop the worker, delete %s and %s, and run this command again.".formatted(rejected.getMessage(), files.config(Kind.WORKER), files.data(Kind.WORKER)), rejected);
+            throw new Failure(
+                    "%s%nTo join as a new worker, stop the worker, delete %s and %s, and run this command again."
+                            .formatted(
+                                    rejected.getMessage(),
+                                    files.config(Kind.WORKER),
+                                    files.data(Kind.WORKER)),
+                    rejected);
         }
     }
 
@@ -56,13 +79,22 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
         service.start();
         int port = settings().integer("INTROSPECTION_PORT", 51_678, 0, 65_535);
         if (port == 0) {
-            throw new Failure("The worker is started. Its introspection-port is 0, so see with \"gantry workers\" whether it has registered.");
+            throw new Failure(
+                    "The worker is started. Its introspection-port is 0, so see with \"gantry workers\" whether it has registered.");
         }
         URI metadata = URI.create("http://127.0.0.1:%d/v1/metadata".formatted(port));
-        return service.await("register", () -> {
-            String page = HostService.get(http, HttpRequest.newBuilder(metadata));
-            String arn = page == null ? "" : JsonMapper.shared().readTree(page).path("ContainerInstanceArn").asString("");
-            return arn.isEmpty() ? null : arn;
-        });
+        return service.await(
+                "register",
+                () -> {
+                    String page = HostService.get(http, HttpRequest.newBuilder(metadata));
+                    String arn =
+                            page == null
+                                    ? ""
+                                    : JsonMapper.shared()
+                                            .readTree(page)
+                                            .path("ContainerInstanceArn")
+                                            .asString("");
+                    return arn.isEmpty() ? null : arn;
+                });
     }
 }

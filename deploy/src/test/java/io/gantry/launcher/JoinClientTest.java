@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.config.Settings;
+import io.gantry.common.net.TestPorts;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.CertificateAuthority;
@@ -28,7 +29,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Join tokens against a node in this process. */
 class JoinClientTest {
-    private static final CertificateAuthority AUTHORITY = CertificateAuthority.generate(Instant.now());
+    private static final CertificateAuthority AUTHORITY =
+            CertificateAuthority.generate(Instant.now());
     private static final String ADDRESS = "127.0.0.1:" + TestPorts.reserve(3);
 
     @TempDir static Path data;
@@ -39,9 +41,28 @@ class JoinClientTest {
     static void start() throws IOException {
         TlsFiles.in(data).write(AUTHORITY);
         TlsFiles.in(data).write(TlsMode.REQUIRE);
-        node = ControlPlane.start(ControlPlaneConfig.from(Settings.of(null, Map.of("GANTRY_NODE_ID", "n1", "GANTRY_DATA_DIR", data.toString(), "GANTRY_PEERS", "n1=" + ADDRESS))));
-        Credentials key = Patience.await(Duration.ofMinutes(1), () -> Credentials.read(data.resolve("root-credentials")));
-        root = new Remote(new PinnedTrust(JoinToken.pinOf(AUTHORITY.certificate())).client(), List.of(NodeSetup.url(ADDRESS)), key, "us-east-1");
+        node =
+                ControlPlane.start(
+                        ControlPlaneConfig.from(
+                                Settings.of(
+                                        null,
+                                        Map.of(
+                                                "GANTRY_NODE_ID",
+                                                "n1",
+                                                "GANTRY_DATA_DIR",
+                                                data.toString(),
+                                                "GANTRY_PEERS",
+                                                "n1=" + ADDRESS))));
+        Credentials key =
+                Patience.await(
+                        Duration.ofMinutes(1),
+                        () -> Credentials.read(data.resolve("root-credentials")));
+        root =
+                new Remote(
+                        new PinnedTrust(JoinToken.pinOf(AUTHORITY.certificate())).client(),
+                        List.of(NodeSetup.url(ADDRESS)),
+                        key,
+                        "us-east-1");
     }
 
     @AfterAll
@@ -50,7 +71,15 @@ class JoinClientTest {
     }
 
     private static String token(Remote remote, String role, long seconds) {
-        return remote.api().operate("create-join-token", JsonNodeFactory.instance.objectNode().put("role", role).put("seconds", seconds)).path("token").asString();
+        return remote.api()
+                .operate(
+                        "create-join-token",
+                        JsonNodeFactory.instance
+                                .objectNode()
+                                .put("role", role)
+                                .put("seconds", seconds))
+                .path("token")
+                .asString();
     }
 
     private static JoinClient client(String token) {
@@ -65,7 +94,11 @@ class JoinClientTest {
         assertThat(grant.addresses()).containsExactly(ADDRESS);
         try (Stream<Path> files = Files.walk(data)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains(token.split("\\.", -1)[1])).as("%s", file).isFalse();
+                assertThat(
+                                Files.readString(file, StandardCharsets.ISO_8859_1)
+                                        .contains(token.split("\\.", -1)[1]))
+                        .as("%s", file)
+                        .isFalse();
             }
         }
     }
@@ -74,9 +107,12 @@ class JoinClientTest {
     void aWorkerGetsOnlyAKeyOfItsOwn() {
         String token = token(root, "worker", 60);
         JoinClient.Grant grant = client(token).redeem("w1");
-        assertThat(grant.reply().toString()).doesNotContain("PRIVATE KEY", root.credentials().secret());
-        assertThatThrownBy(() -> token(root.with(grant.key()), "node", 60)).hasMessageContaining("AccessDenied");
-        assertThatThrownBy(() -> client(token.replace("worker", "node")).redeem("n2")).hasMessageContaining("cannot join a node");
+        assertThat(grant.reply().toString())
+                .doesNotContain("PRIVATE KEY", root.credentials().secret());
+        assertThatThrownBy(() -> token(root.with(grant.key()), "node", 60))
+                .hasMessageContaining("AccessDenied");
+        assertThatThrownBy(() -> client(token.replace("worker", "node")).redeem("n2"))
+                .hasMessageContaining("cannot join a node");
     }
 
     @Test
@@ -86,8 +122,10 @@ class JoinClientTest {
         Patience.await(Duration.ofMinutes(1), () -> Instant.now().isAfter(expiry) ? expiry : null);
         assertThatThrownBy(() -> client(token).redeem("w2")).hasMessageContaining("expired at");
         token(root, "worker", 60);
-        assertThatThrownBy(() -> client(token).redeem("w2")).hasMessageContaining("has expired or is not valid");
-        assertThatThrownBy(() -> token(root, "worker", 31 * 86_400)).hasMessageContaining("30 days");
+        assertThatThrownBy(() -> client(token).redeem("w2"))
+                .hasMessageContaining("has expired or is not valid");
+        assertThatThrownBy(() -> token(root, "worker", 31 * 86_400))
+                .hasMessageContaining("30 days");
     }
 
     @Test
@@ -95,13 +133,15 @@ class JoinClientTest {
         String token = token(root, "node", 60);
         assertThat(client(token).handshake().authority()).isEqualTo(AUTHORITY.certificate());
         String other = token.substring(0, token.lastIndexOf('.') + 1) + "0".repeat(64);
-        assertThatThrownBy(() -> client(other).handshake()).hasMessageContaining("another authority");
+        assertThatThrownBy(() -> client(other).handshake())
+                .hasMessageContaining("another authority");
     }
 
     @Test
     void copyingMayAddWhiteSpaceButNotLoseCharacters() {
         String token = "node." + "a".repeat(32) + '.' + "b".repeat(64);
-        assertThat(JoinToken.parse("\uFEFF " + token.replace(".b", ".\r\n  b") + "\u00a0").text()).isEqualTo(token);
+        assertThat(JoinToken.parse("\uFEFF " + token.replace(".b", ".\r\n  b") + "\u00a0").text())
+                .isEqualTo(token);
         for (int length = 0; length < token.length(); length++) {
             String cut = token.substring(0, length);
             assertThatThrownBy(() -> JoinToken.parse(cut)).hasMessageContaining("incomplete");
@@ -114,11 +154,14 @@ class JoinClientTest {
         String pin = JoinToken.pinOf(AUTHORITY.certificate());
         assertThat(files.isInstalled(Kind.WORKER, pin)).isFalse();
         HostFiles.write(machine.resolve("var/lib/gantry/worker/journal"), "", HostFiles.PRIVATE);
-        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, pin)).hasMessageContaining("var/lib/gantry/worker belongs");
+        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, pin))
+                .hasMessageContaining("var/lib/gantry/worker belongs");
         HostFiles.write(machine.resolve("etc/gantry/worker.yaml"), "", HostFiles.PRIVATE);
-        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, pin)).hasMessageContaining("worker.yaml belongs");
+        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, pin))
+                .hasMessageContaining("worker.yaml belongs");
         files.writeAuthority(AUTHORITY.certificate());
         assertThat(files.isInstalled(Kind.WORKER, pin)).isTrue();
-        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, "0".repeat(64))).hasMessageContaining("ca.pem belongs");
+        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, "0".repeat(64)))
+                .hasMessageContaining("ca.pem belongs");
     }
 }

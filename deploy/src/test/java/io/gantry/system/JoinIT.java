@@ -1,6 +1,5 @@
 package io.gantry.system;
 
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.system.GantryScript.Result;
@@ -8,17 +7,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three machines become a cluster with the commands that {@code gantry init} prints. A fourth has no identity. */
+/**
+ * Three machines become a cluster with the commands that {@code gantry init} prints. A fourth has
+ * no identity.
+ */
 @Tag("full")
 final class JoinIT {
     private static final String DEFINITION =
@@ -53,21 +55,27 @@ final class JoinIT {
     private int tunnels;
 
     @Test
-    void threeMachinesBecomeASecureClusterWithOneCommandEach(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
+    void threeMachinesBecomeASecureClusterWithOneCommandEach(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
         try (Hosts hosts = Hosts.start(directory, 4)) {
             first = hosts.get(1);
             outsider = hosts.get(4);
             String printed = first.run(setUp(first, "init"));
             assertThat(printed).contains("without systemd");
-            Pattern.compile("export (\\w+)=(\\S+)").matcher(printed).results().forEach(each -> first.environment.put(each.group(1), each.group(2)));
-            assertThat(first.environment.get("AWS_ENDPOINT_URL")).isEqualTo("https://10.0.0.1:8700");
+            Pattern.compile("export (\\w+)=(\\S+)")
+                    .matcher(printed)
+                    .results()
+                    .forEach(each -> first.environment.put(each.group(1), each.group(2)));
+            assertThat(first.environment.get("AWS_ENDPOINT_URL"))
+                    .isEqualTo("https://10.0.0.1:8700");
             String node = joinCommand(printed, "node");
             String worker = joinCommand(printed, "worker");
 
             assertThat(hosts.get(2).run(setUp(hosts.get(2), node))).contains("one of 2");
             assertThat(hosts.get(3).run(setUp(hosts.get(3), node))).contains("one of 3");
             for (int number : HostsInstallation.MACHINES) {
-                assertThat(hosts.get(number).run(setUp(hosts.get(number), worker))).contains("registered as arn:aws:ecs:us-east-1:");
+                assertThat(hosts.get(number).run(setUp(hosts.get(number), worker)))
+                        .contains("registered as arn:aws:ecs:us-east-1:");
                 assertFiles(hosts.get(number), List.of(token(node), token(worker)));
             }
             runTask();
@@ -75,12 +83,24 @@ final class JoinIT {
             for (int number : HostsInstallation.MACHINES) {
                 assertPortsReject(hosts.get(number));
             }
-            assertThat(tunnels).as("only the worker with the task has an open tunnel port").isEqualTo(1);
+            assertThat(tunnels)
+                    .as("only the worker with the task has an open tunnel port")
+                    .isEqualTo(1);
             assertBadTokensAreRejected(node, worker);
 
             first.run(Host.gantry("workers", "revoke", "ip-10-0-0-3"));
             assertFails(hosts.get(3), worker, "revoked");
-            Patiently.awaitTrue("the worker logs why it is rejected", () -> hosts.get(3).attempt("grep", "-q", "revoked", "var/log/gantry/worker.log").code() == 0);
+            Patiently.awaitTrue(
+                    "the worker logs why it is rejected",
+                    () ->
+                            hosts.get(3)
+                                            .attempt(
+                                                    "grep",
+                                                    "-q",
+                                                    "revoked",
+                                                    "var/log/gantry/worker.log")
+                                            .code()
+                                    == 0);
             assertThat(registeredWorkers()).isEqualTo("2");
         }
     }
@@ -92,7 +112,8 @@ final class JoinIT {
     }
 
     private static String joinCommand(String printed, String role) {
-        Matcher command = Pattern.compile("gantry (join \\S+ --token " + role + "\\S+)").matcher(printed);
+        Matcher command =
+                Pattern.compile("gantry (join \\S+ --token " + role + "\\S+)").matcher(printed);
         assertThat(command.find()).as(printed).isTrue();
         return command.group(1);
     }
@@ -111,14 +132,24 @@ final class JoinIT {
 
     private static void assertFiles(Host host, List<String> tokens) throws IOException {
         for (String service : List.of("control-plane", "worker")) {
-            assertThat(host.directory.resolve("etc/systemd/system/gantry-" + service + ".service")).content().contains("ExecStart=" + Host.gantry(service)[0] + ' ' + service);
+            assertThat(host.directory.resolve("etc/systemd/system/gantry-" + service + ".service"))
+                    .content()
+                    .contains("ExecStart=" + Host.gantry(service)[0] + ' ' + service);
         }
         Path key = host.directory.resolve("etc/gantry/worker-credentials");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key))).isEqualTo("rw-------");
-        assertThat(key).content().isNotEqualTo(Files.readString(host.directory.resolve("var/lib/gantry/control-plane/root-credentials")));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
+                .isEqualTo("rw-------");
+        assertThat(key)
+                .content()
+                .isNotEqualTo(
+                        Files.readString(
+                                host.directory.resolve(
+                                        "var/lib/gantry/control-plane/root-credentials")));
         for (String token : tokens) {
             // Exit code 1 is grep's for no match.
-            assertThat(host.attempt("grep", "-rl", token.split("\\.", -1)[1], "etc", "var").code()).as("no file holds a token's secret").isEqualTo(1);
+            assertThat(host.attempt("grep", "-rl", token.split("\\.", -1)[1], "etc", "var").code())
+                    .as("no file holds a token's secret")
+                    .isEqualTo(1);
         }
     }
 
@@ -126,14 +157,28 @@ final class JoinIT {
         assertThat(registeredWorkers()).isEqualTo("3");
         aws("ecs register-task-definition --cli-input-json " + DEFINITION.replaceAll("\\s", ""));
         String subnet = aws("ec2 describe-subnets --query Subnets[0].SubnetId");
-        String task = aws("ecs run-task --task-definition idle --launch-type FARGATE --query tasks[0].taskArn --network-configuration awsvpcConfiguration={subnets=[%s]}".formatted(subnet));
-        Patiently.awaitTrue("the task runs", () -> aws("--endpoint-url https://10.0.0.3:8700 ecs describe-tasks --query tasks[0].lastStatus --tasks " + task).equals("RUNNING"));
+        String task =
+                aws(
+                        "ecs run-task --task-definition idle --launch-type FARGATE --query tasks[0].taskArn --network-configuration awsvpcConfiguration={subnets=[%s]}"
+                                .formatted(subnet));
+        Patiently.awaitTrue(
+                "the task runs",
+                () ->
+                        aws("--endpoint-url https://10.0.0.3:8700 ecs describe-tasks --query tasks[0].lastStatus --tasks "
+                                        + task)
+                                .equals("RUNNING"));
     }
 
     private void assertRepeatsChangeNothing(Host second, String node, String worker) {
-        String[] checksums = {"bash", "-c", "sha256sum etc/gantry/* var/lib/gantry/*.pid var/lib/gantry/control-plane/tls/*"};
+        String[] checksums = {
+            "bash",
+            "-c",
+            "sha256sum etc/gantry/* var/lib/gantry/*.pid var/lib/gantry/control-plane/tls/*"
+        };
         String before = first.run(checksums) + second.run(checksums);
-        assertThat(joinCommand(first.run(setUp(first, "init")), "node")).contains("10.0.0.2:8700").doesNotContain(token(node));
+        assertThat(joinCommand(first.run(setUp(first, "init")), "node"))
+                .contains("10.0.0.2:8700")
+                .doesNotContain(token(node));
         assertThat(second.run(setUp(second, node))).contains("one of 3");
         second.run(setUp(second, worker));
         assertFails(second, withOtherPin(worker), "belongs to an existing installation");
@@ -142,36 +187,71 @@ final class JoinIT {
 
     private void assertPortsReject(Host host) throws IOException {
         String api = host.address + ":8700";
-        assertThat(outsider.run("curl", "-s", "http://" + api + "/status")).contains("requires HTTPS");
+        assertThat(outsider.run("curl", "-s", "http://" + api + "/status"))
+                .contains("requires HTTPS");
         for (String path : List.of("/status", "/metrics")) {
-            assertThat(outsider.run("curl", "-sk", "https://" + api + path)).contains("status-token");
+            assertThat(outsider.run("curl", "-sk", "https://" + api + path))
+                    .contains("status-token");
         }
-        for (String path : List.of("/", "/gantry/create-join-token", "/gantry/snapshot", "/gantry/join")) {
-            String reply = outsider.run("curl", "-sk", "-w", " %{http_code}", "-d", "{}", "-H", "Content-Type: application/x-amz-json-1.1", "-H", "X-Amz-Target: AmazonEC2ContainerServiceV20141113.ListClusters", "https://" + api + path);
-            assertThat(reply).as(path).containsPattern("(MissingAuthenticationToken|AccessDenied).* 40[03]$");
+        for (String path :
+                List.of("/", "/gantry/create-join-token", "/gantry/snapshot", "/gantry/join")) {
+            String reply =
+                    outsider.run(
+                            "curl",
+                            "-sk",
+                            "-w",
+                            " %{http_code}",
+                            "-d",
+                            "{}",
+                            "-H",
+                            "Content-Type: application/x-amz-json-1.1",
+                            "-H",
+                            "X-Amz-Target: AmazonEC2ContainerServiceV20141113.ListClusters",
+                            "https://" + api + path);
+            assertThat(reply)
+                    .as(path)
+                    .containsPattern("(MissingAuthenticationToken|AccessDenied).* 40[03]$");
         }
         for (String port : List.of("8701", "8702")) {
-            assertThat(outsider.run("python3", "-c", TLS_PROBE, host.address, port)).isEqualTo("rejected");
+            assertThat(outsider.run("python3", "-c", TLS_PROBE, host.address, port))
+                    .isEqualTo("rejected");
             // curl's codes for a connection that was closed, reset, or answered with a TLS alert.
-            assertThat(outsider.attempt("curl", "-sm30", "http://" + host.address + ':' + port).code()).isIn(52, 56, 1);
+            assertThat(
+                            outsider.attempt("curl", "-sm30", "http://" + host.address + ':' + port)
+                                    .code())
+                    .isIn(52, 56, 1);
         }
         if (host.run("ss", "-Hlun", "sport = :8703").isEmpty()) {
             return;
         }
         tunnels++;
-        host.run("nft", "-f", Files.writeString(host.directory.resolve("probe.nft"), COUNTERS.formatted(outsider.address)).toString());
+        host.run(
+                "nft",
+                "-f",
+                Files.writeString(
+                                host.directory.resolve("probe.nft"),
+                                COUNTERS.formatted(outsider.address))
+                        .toString());
         outsider.run("bash", "-c", "echo probe >/dev/udp/" + host.address + "/8703");
-        Patiently.awaitTrue("the packet arrives", () -> host.run("nft", "list", "chain", "ip", "probe", "before").contains("packets 1 "));
+        Patiently.awaitTrue(
+                "the packet arrives",
+                () ->
+                        host.run("nft", "list", "chain", "ip", "probe", "before")
+                                .contains("packets 1 "));
         assertThat(host.run("nft", "list", "chain", "ip", "probe", "after")).contains("packets 0 ");
     }
 
     private void assertBadTokensAreRejected(String node, String worker) {
-        String expired = joinCommand(first.run(Host.gantry("token", "worker", "--expires", "1s")), "worker");
+        String expired =
+                joinCommand(first.run(Host.gantry("token", "worker", "--expires", "1s")), "worker");
         Instant expiry = Instant.now().plusSeconds(1);
         Patiently.awaitTrue("the token expires", () -> Instant.now().isAfter(expiry));
         assertFails(outsider, expired, "The join token expired at");
         assertFails(outsider, worker.replace("worker.", "node."), "cannot join a node");
-        assertFails(outsider, node.replace(token(node).split("\\.", -1)[1], "0".repeat(32)), "is not valid");
+        assertFails(
+                outsider,
+                node.replace(token(node).split("\\.", -1)[1], "0".repeat(32)),
+                "is not valid");
         assertFails(outsider, withOtherPin(node), "The token was not sent");
         assertFails(outsider, node.substring(0, node.length() - 1), "incomplete");
         assertThat(outsider.directory.resolve("etc")).doesNotExist();

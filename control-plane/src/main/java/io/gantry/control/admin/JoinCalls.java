@@ -34,59 +34,81 @@ import tools.jackson.databind.node.ObjectNode;
  * @param statusToken the setting that all nodes share
  * @param random that nobody can predict
  */
-public record JoinCalls(Replica replica, CommandLog commands, Membership membership, NodeTls tls, String statusToken, Clock clock, RandomGenerator random) {
+public record JoinCalls(
+        Replica replica,
+        CommandLog commands,
+        Membership membership,
+        NodeTls tls,
+        String statusToken,
+        Clock clock,
+        RandomGenerator random) {
     private static final Duration MAX_LIFETIME = Duration.ofDays(30);
     private static final String NEW_TOKEN = " Run \"gantry token\" on a node to get a new one.";
 
     public Map<String, OperatorCall> byName() {
-        OperatorCall create = new OperatorCall() {
-            @Override
-            public JsonNode answer(JsonNode request) {
-                return answer(request, Identity.ANONYMOUS);
-            }
+        OperatorCall create =
+                new OperatorCall() {
+                    @Override
+                    public JsonNode answer(JsonNode request) {
+                        return answer(request, Identity.ANONYMOUS);
+                    }
 
-            @Override
-            public JsonNode answer(JsonNode request, Identity caller) {
-                return createToken(request, caller);
-            }
-        };
-        OperatorCall join = new OperatorCall() {
-            @Override
-            public JsonNode answer(JsonNode request) {
-                return join(request);
-            }
+                    @Override
+                    public JsonNode answer(JsonNode request, Identity caller) {
+                        return createToken(request, caller);
+                    }
+                };
+        OperatorCall join =
+                new OperatorCall() {
+                    @Override
+                    public JsonNode answer(JsonNode request) {
+                        return join(request);
+                    }
 
-            @Override
-            public boolean needsSignature() {
-                return false;
-            }
-        };
+                    @Override
+                    public boolean needsSignature() {
+                        return false;
+                    }
+                };
         return Map.of(
-                "create-join-token", new SensitiveCall(create, Set.of("role", "cluster", "seconds", "expiresAt", "nodes")),
-                "join", new SensitiveCall(join, Set.of("name", "id", "region", "cluster", "nodes")));
+                "create-join-token",
+                        new SensitiveCall(
+                                create, Set.of("role", "cluster", "seconds", "expiresAt", "nodes")),
+                "join",
+                        new SensitiveCall(
+                                join, Set.of("name", "id", "region", "cluster", "nodes")));
     }
 
     private JsonNode createToken(JsonNode request, Identity caller) {
-        Role role = switch (request.path("role").asString("")) {
-            case "node" -> Role.NODE;
-            case "worker" -> Role.WORKER;
-            default -> throw OperatorRefused.invalid("'role' must be node or worker.");
-        };
+        Role role =
+                switch (request.path("role").asString("")) {
+                    case "node" -> Role.NODE;
+                    case "worker" -> Role.WORKER;
+                    default -> throw OperatorRefused.invalid("'role' must be node or worker.");
+                };
         long seconds = request.path("seconds").asLong(0);
         if (seconds < 1 || seconds > MAX_LIFETIME.toSeconds()) {
             throw OperatorRefused.invalid("A join token is valid for 1 second to 30 days.");
         }
         String cluster = request.path("cluster").asString("default");
         if (!cluster.matches("[A-Za-z0-9_-]{1,255}")) {
-            throw OperatorRefused.invalid("A cluster's name has 1 to 255 letters, digits, hyphens and underscores.");
+            throw OperatorRefused.invalid(
+                    "A cluster's name has 1 to 255 letters, digits, hyphens and underscores.");
         }
         JoinToken token = JoinToken.generate(role, authority().certificate(), random);
         State state = Subjects.fresh(replica).state();
         if (state.realm() == null || state.level() < JoinGrant.LEVEL) {
-            throw OperatorRefused.unavailable("Join tokens need a founded installation at feature level 2.");
+            throw OperatorRefused.unavailable(
+                    "Join tokens need a founded installation at feature level 2.");
         }
         long expiresAt = nowMillis(state) + seconds * 1_000;
-        var grant = new JoinGrant(token.hash(), role == Role.NODE, Callers.namespace(state, caller), cluster, expiresAt);
+        var grant =
+                new JoinGrant(
+                        token.hash(),
+                        role == Role.NODE,
+                        Callers.namespace(state, caller),
+                        cluster,
+                        expiresAt);
         new SubmittedCall(commands).accept(new JoinGrant.Create(grant));
         return withNodes().put("token", token.text()).put("expiresAt", time(expiresAt));
     }
@@ -106,19 +128,28 @@ public record JoinCalls(Replica replica, CommandLog commands, Membership members
             throw OperatorRefused.denied("The join token has expired or is not valid." + NEW_TOKEN);
         }
         if (grant.expiredAt(nowMillis(state))) {
-            throw OperatorRefused.denied("The join token expired at " + time(grant.expiresAtMillis()) + '.' + NEW_TOKEN);
+            throw OperatorRefused.denied(
+                    "The join token expired at " + time(grant.expiresAtMillis()) + '.' + NEW_TOKEN);
         }
         if (grant.node() != (token.role() == Role.NODE)) {
-            throw OperatorRefused.denied("This join token cannot join a " + token.role().text() + '.');
+            throw OperatorRefused.denied(
+                    "This join token cannot join a " + token.role().text() + '.');
         }
         ObjectNode reply = withNodes();
         AccessKey key;
         if (grant.node()) {
             // Every node stores the root key. The new one needs it earlier, to ask for membership.
             key = identity.rootKey();
-            reply.put("authority", authority.toSecretPem()).put("statusToken", statusToken).put("region", identity.home().region());
+            reply.put("authority", authority.toSecretPem())
+                    .put("statusToken", statusToken)
+                    .put("region", identity.home().region());
         } else {
-            key = new WorkerKeyCalls(replica, commands, random).create(grant.region(), grant.cluster(), request.path("name").asString(""));
+            key =
+                    new WorkerKeyCalls(replica, commands, random)
+                            .create(
+                                    grant.region(),
+                                    grant.cluster(),
+                                    request.path("name").asString(""));
             reply.put("cluster", grant.cluster()).put("region", grant.region().region());
         }
         return reply.put("id", key.id()).put("secret", key.secret());
@@ -127,7 +158,8 @@ public record JoinCalls(Replica replica, CommandLog commands, Membership members
     private CertificateAuthority authority() {
         CertificateAuthority authority = tls.authority();
         if (authority == null || tls.mode() != TlsMode.REQUIRE) {
-            throw OperatorRefused.conflict("Join tokens need an installation that requires TLS; see \"gantry tls\".");
+            throw OperatorRefused.conflict(
+                    "Join tokens need an installation that requires TLS; see \"gantry tls\".");
         }
         return authority;
     }

@@ -6,7 +6,6 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
-import java.time.Duration;
 
 /**
  * What one join token permits, and until when.
@@ -14,9 +13,11 @@ import java.time.Duration;
  * @param hash of the token's secret
  * @param node whether it joins nodes; otherwise it joins workers to the cluster in the region
  */
-public record JoinGrant(String hash, boolean node, AccountRegion region, String cluster, long expiresAtMillis) {
+public record JoinGrant(
+        String hash, boolean node, AccountRegion region, String cluster, long expiresAtMillis) {
     public static final int LEVEL = 2;
-    public static final Table<String, JoinGrant> TABLE = Table.of("joinGrants", JoinGrant.class, JoinGrant::hash, Table.Scope.INSTALLATION);
+    public static final Table<String, JoinGrant> TABLE =
+            Table.of("joinGrants", JoinGrant.class, JoinGrant::hash, Table.Scope.INSTALLATION);
 
     private static final int MAX_VALID = 1_000;
 
@@ -38,7 +39,10 @@ public record JoinGrant(String hash, boolean node, AccountRegion region, String 
             }
         }
         if (tx.get(TABLE).size() >= MAX_VALID) {
-            return new Reply.Refused(Reply.Cause.CONFLICT, "There are %d valid join tokens, which is the limit. One token can join any number of machines.".formatted(MAX_VALID));
+            return new Reply.Refused(
+                    Reply.Cause.CONFLICT,
+                    "There are %d valid join tokens, which is the limit. One token can join any number of machines."
+                            .formatted(MAX_VALID));
         }
         tx.put(TABLE, create.grant());
         return Reply.DONE;
