@@ -14,6 +14,7 @@ import io.gantry.control.NodeLogic.Choices;
 import io.gantry.control.admin.DrainWorker;
 import io.gantry.control.admin.FaultCalls;
 import io.gantry.control.admin.InterruptWorker;
+import io.gantry.control.admin.JoinCalls;
 import io.gantry.control.admin.KeyCalls;
 import io.gantry.control.admin.MemberCalls;
 import io.gantry.control.admin.PeerClient;
@@ -244,6 +245,16 @@ public final class ControlPlane implements AutoCloseable {
                 operatorCalls(raft, peerClient, commands, ids, random);
         operatorCalls.putAll(new FaultCalls(raft, commands, apis, random).byName());
         operatorCalls.putAll(new SecretsKeyCalls(context).byName());
+        operatorCalls.putAll(
+                new JoinCalls(
+                                raft,
+                                commands,
+                                raft.membership(),
+                                tls,
+                                config.tls().statusToken(),
+                                clock,
+                                random)
+                        .byName());
         operatorCalls.put(
                 "rotate-root-key",
                 new SensitiveCall(

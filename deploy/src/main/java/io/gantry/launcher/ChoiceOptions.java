@@ -13,7 +13,7 @@ final class ChoiceOptions {
             description =
                     "key of the account that is meant, in a file as nodes write it (default: the"
                             + " installation's own, or with --endpoint $AWS_ACCESS_KEY_ID and"
-                            + " $AWS_SECRET_ACCESS_KEY)")
+                            + " $AWS_SECRET_ACCESS_KEY, or $AWS_SHARED_CREDENTIALS_FILE)")
     private @Nullable Path file;
 
     @Option(

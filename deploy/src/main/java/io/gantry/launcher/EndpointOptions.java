@@ -80,9 +80,14 @@ final class EndpointOptions {
         String id = System.getenv("AWS_ACCESS_KEY_ID");
         String secret = System.getenv("AWS_SECRET_ACCESS_KEY");
         if (id == null || secret == null) {
+            String file = System.getenv().getOrDefault("AWS_SHARED_CREDENTIALS_FILE", "");
+            Credentials stored = file.isBlank() ? null : Credentials.read(Path.of(file));
+            if (stored != null) {
+                return stored;
+            }
             throw new Failure(
                     "A control plane elsewhere needs a key: name a file with --credentials, or set"
-                            + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.");
+                            + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE to a file that you may read.");
         }
         return new Credentials(id, secret);
     }

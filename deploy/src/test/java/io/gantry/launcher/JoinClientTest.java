@@ -30,7 +30,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 /** Join tokens against a node in this process. */
 class JoinClientTest {
     private static final CertificateAuthority AUTHORITY =
-            CertificateAuthority.generate(Instant.now());
+            CertificateAuthority.generate(Instant.parse("2026-01-01T00:00:00Z"));
     private static final String ADDRESS = "127.0.0.1:" + TestPorts.reserve(3);
 
     @TempDir static Path data;

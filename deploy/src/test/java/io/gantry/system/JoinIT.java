@@ -31,8 +31,8 @@ final class JoinIT {
     private static final String COUNTERS =
             """
             table ip probe {
-              chain before { type filter hook input priority -300; udp dport 8703 ip saddr %1$s counter; }
-              chain after { type filter hook input priority 300; udp dport 8703 ip saddr %1$s counter; }
+              chain before { type filter hook input priority -300; udp dport 8703 ip saddr 10.0.0.4 counter; }
+              chain after { type filter hook input priority 300; udp dport 8703 ip saddr 10.0.0.4 counter; }
             }
             """;
 
@@ -228,10 +228,7 @@ final class JoinIT {
         host.run(
                 "nft",
                 "-f",
-                Files.writeString(
-                                host.directory.resolve("probe.nft"),
-                                COUNTERS.formatted(outsider.address))
-                        .toString());
+                Files.writeString(host.directory.resolve("probe.nft"), COUNTERS).toString());
         outsider.run("bash", "-c", "echo probe >/dev/udp/" + host.address + "/8703");
         Patiently.awaitTrue(
                 "the packet arrives",
