@@ -25,9 +25,9 @@ import io.gantry.control.admin.SaveSnapshot;
 import io.gantry.control.admin.SecretsKeyCalls;
 import io.gantry.control.admin.TransferLeadership;
 import io.gantry.control.admin.Why;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.audit.AuditLog;
-import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.gate.FaultGate;
 import io.gantry.control.events.EventLog;
@@ -186,7 +186,8 @@ public final class ControlPlane implements AutoCloseable {
                                 new EcsModule.Settings(
                                         endpoints(config.publicUrl()),
                                         new HttpWebhooks(outbound),
-                                        new HookTargets(config.functions())),
+                                        new HookTargets(config.functions()),
+                                        config.iam() == ControlPlaneConfig.Iam.STRICT),
                                 address -> outbound.get(address, Duration.ofSeconds(5))));
         Sessions sessions = logic.ecs().sessions();
 

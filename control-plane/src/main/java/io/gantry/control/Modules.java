@@ -1,12 +1,11 @@
 package io.gantry.control;
 
 import io.gantry.common.wire.Api;
-import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Authorization;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
-import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.aws.auth.PrincipalSource;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.core.FaultState;
@@ -17,7 +16,6 @@ import io.gantry.control.services.codedeploy.CodeDeployModule;
 import io.gantry.control.services.ec2.Ec2Module;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecs.EcsModule;
-import io.gantry.control.services.ecs.api.TaskRoleRules;
 import io.gantry.control.services.ecs.api.instance.Ec2Instances;
 import io.gantry.control.services.ecs.auth.ExecutionRoleLifetime;
 import io.gantry.control.services.ecs.auth.TaskPrincipals;
@@ -90,18 +88,8 @@ public final class Modules implements Schema.Source {
     public static Authorization authorization(NodeContext node, List<ServiceModule> modules) {
         Permissions permissions = permissions(modules);
         var authorizer = new Authorizer(node.replica(), node.clock(), principals());
-        Authorization declared =
-                new WorkerAuthorization(
-                        node.replica(), authorizer, authorizer.forOperations(permissions));
-        var tasks = new TaskRoleRules(node.replica());
-        return (caller, service, operation, request) -> {
-            AssumedRole role = caller.identity().role();
-            boolean undeclared =
-                    role != null
-                            && role.session() == null
-                            && !permissions.declares(request.getClass());
-            (undeclared ? tasks : declared).check(caller, service, operation, request);
-        };
+        return new WorkerAuthorization(
+                node.replica(), authorizer, authorizer.forOperations(permissions));
     }
 
     /** The operations of all modules, one API for each signing name. */

@@ -11,7 +11,6 @@ import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.Modules;
 import io.gantry.control.TestNode;
-import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.State;

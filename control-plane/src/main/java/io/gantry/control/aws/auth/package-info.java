@@ -1,6 +1,6 @@
 /**
  * Authentication and authorization. {@code Callers} finds the key of a request, and {@code
- * Authorizer} decides by the policies of its principal. The temporary keys of roles carry their
+ * aws.Authorizer} decides by the policies of its principal. The temporary keys of roles carry their
  * claims in the session token, so no node stores them.
  */
 @NullMarked

@@ -1,10 +1,10 @@
 package io.gantry.control.services.sts;
 
 import io.gantry.common.wire.Api;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
-import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.services.sts.api.RoleSessions;
 import io.gantry.control.services.sts.api.StsApi;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;

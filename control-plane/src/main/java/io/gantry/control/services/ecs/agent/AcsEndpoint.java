@@ -4,7 +4,7 @@ import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Identity;
-import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.services.ecs.agent.CommandChannels.Channel;
 import io.gantry.control.services.ecs.agent.CommandChannels.Connected;

@@ -10,7 +10,7 @@ import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
-import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.log.Replica;

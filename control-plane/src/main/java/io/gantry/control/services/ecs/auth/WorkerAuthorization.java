@@ -2,7 +2,7 @@ package io.gantry.control.services.ecs.auth;
 
 import io.gantry.common.wire.Authorization;
 import io.gantry.common.wire.Caller;
-import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.aws.policy.Permission;

@@ -5,7 +5,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.Identity;
-import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.log.Replica;

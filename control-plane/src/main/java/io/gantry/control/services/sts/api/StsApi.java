@@ -2,8 +2,8 @@ package io.gantry.control.services.sts.api;
 
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Caller;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.auth.Authorizer;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.State;

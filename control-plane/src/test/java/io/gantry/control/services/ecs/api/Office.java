@@ -10,7 +10,7 @@ import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.MemoryHttpClient;
-import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.kernel.live.LocalLiveStore;
 import io.gantry.control.kernel.log.LocalLog;
 import io.gantry.control.kernel.raft.Release;

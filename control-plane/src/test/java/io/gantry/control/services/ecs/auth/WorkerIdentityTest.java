@@ -11,7 +11,7 @@ import io.gantry.control.Modules;
 import io.gantry.control.TestNode;
 import io.gantry.control.admin.Why;
 import io.gantry.control.admin.WorkerKeyCalls;
-import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.auth.RoleKeys;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.AccountRegion;

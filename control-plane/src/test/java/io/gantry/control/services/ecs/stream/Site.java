@@ -11,7 +11,7 @@ import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.admin.World;
-import io.gantry.control.aws.auth.Authorizer;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.metrics.Metrics;

@@ -1,4 +1,4 @@
-package io.gantry.control.aws.auth;
+package io.gantry.control.aws;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
@@ -7,9 +7,11 @@ import io.gantry.common.wire.Authorization;
 import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
-import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.Permissions.Scope;
+import io.gantry.control.aws.auth.Callers;
+import io.gantry.control.aws.auth.Principal;
+import io.gantry.control.aws.auth.PrincipalSource;
+import io.gantry.control.aws.auth.RequestKeys;
 import io.gantry.control.aws.policy.Decision;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyEvaluator;
