@@ -47,6 +47,9 @@ class ArchitectureTest {
                 classes()
                         .that()
                         .resideInAnyPackage(PURE)
+                        // These parse JSON and address literals, without input or output.
+                        .and()
+                        .haveNameNotMatching(".*\\.policy\\.(PolicyParser|Condition).*")
                         .should()
                         .onlyDependOnClassesThat(
                                 resideInAnyPackage(PURE)

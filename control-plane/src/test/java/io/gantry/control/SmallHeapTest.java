@@ -107,7 +107,7 @@ class SmallHeapTest {
             var response = http.send(request, HttpResponse.BodyHandlers.ofString());
             return response.statusCode() + " " + response.body();
         } catch (IOException | InterruptedException failure) {
-            return failure.toString();
+            return failure + (node.isAlive() ? "" : ", and the node has ended");
         }
     }
 

@@ -123,6 +123,11 @@ public final class Api {
         return this;
     }
 
+    /** The request classes of the operations served. */
+    public List<Class<?>> requestTypes() {
+        return operations.values().stream().<Class<?>>map(Operation::request).toList();
+    }
+
     /** The names of the operations served, as the SDK spells them. */
     public Set<String> operations() {
         return operations.values().stream()

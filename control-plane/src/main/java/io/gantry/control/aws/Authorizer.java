@@ -18,6 +18,7 @@ import io.gantry.control.aws.policy.PolicyEvaluator;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -187,7 +188,13 @@ public final class Authorizer {
     }
 
     private @Nullable Denial evaluate(State root, Caller caller, List<Permission> needed) {
-        return evaluate(caller, principal(root, caller.identity()), needed);
+        Principal principal = principal(root, caller.identity());
+        var resolved = new ArrayList<>(needed);
+        sources.forEach(
+                source ->
+                        resolved.replaceAll(
+                                each -> source.resolve(root, principal.account(), each)));
+        return evaluate(caller, principal, resolved);
     }
 
     private @Nullable Denial evaluate(Caller caller, Principal principal, List<Permission> needed) {

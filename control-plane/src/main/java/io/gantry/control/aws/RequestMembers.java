@@ -19,7 +19,8 @@ import software.amazon.awssdk.core.SdkPojo;
 public final class RequestMembers {
     private RequestMembers() {}
 
-    private static @Nullable Object valueOf(SdkPojo request, String member) {
+    /** The value of a member; null if it is unset or there is no such member. */
+    public static @Nullable Object valueOf(SdkPojo request, String member) {
         for (SdkField<?> field : request.sdkFields()) {
             if (field.memberName().equalsIgnoreCase(member)) {
                 return field.getValueOrDefault(request);

@@ -31,6 +31,9 @@ final class ConnectionLimiter {
     /** Bounds the bytes of the next message that go uncounted when one ends within a read. */
     private static final int SLICE_BYTES = 4 << 10;
 
+    /** Smaller, so that too many headers are noticed before they have all become objects. */
+    private static final int HEADER_SLICE_BYTES = 1 << 10;
+
     /** A header of a few bytes becomes several objects. */
     private static final int HEADER_WEIGHT = 32;
 
@@ -89,6 +92,7 @@ final class ConnectionLimiter {
         private long receivingSinceNanos = System.nanoTime();
         private long chargedBytes;
         private int unanswered;
+        private int headerLines;
         private boolean checkScheduled;
 
         Meter(Channel channel) {
@@ -100,18 +104,37 @@ final class ConnectionLimiter {
             var bytes = (ByteBuf) message;
             try {
                 while (bytes.isReadable() && channel.isActive()) {
-                    int length = Math.min(bytes.readableBytes(), SLICE_BYTES);
+                    int length =
+                            Math.min(
+                                    bytes.readableBytes(),
+                                    phase == Phase.HEADERS ? HEADER_SLICE_BYTES : SLICE_BYTES);
                     if (receivedBytes == 0) {
                         receivingSinceNanos = System.nanoTime();
                     }
                     receivedBytes +=
                             phase == Phase.HEADERS ? (long) length * HEADER_WEIGHT : length;
                     context.fireChannelRead(bytes.readRetainedSlice(length));
+                    if (phase == Phase.HEADERS && receivedBytes > 0) {
+                        countHeaders(bytes, length);
+                    }
                 }
             } finally {
                 bytes.release();
             }
             update();
+        }
+
+        /** Counts the lines in the bytes just read, which belong to unfinished headers. */
+        private void countHeaders(ByteBuf bytes, int length) {
+            for (int at = bytes.readerIndex() - length; at < bytes.readerIndex(); at++) {
+                headerLines += bytes.getByte(at) == '\n' ? 1 : 0;
+            }
+            if (headerLines > HttpServer.MAX_HEADERS + 1) {
+                reject(
+                        431,
+                        "RequestHeaderSectionTooLarge",
+                        "A request can have at most %d headers.".formatted(HttpServer.MAX_HEADERS));
+            }
         }
 
         @Override
@@ -226,6 +249,7 @@ final class ConnectionLimiter {
 
             private void endMessage() {
                 receivedBytes = 0;
+                headerLines = 0;
                 charge(unsentBytes());
             }
 

@@ -48,7 +48,7 @@ public final class HttpServer implements AutoCloseable {
 
     private static final int LARGEST_HEADERS_BYTES = 32 << 10;
     private static final int LONGEST_LINE_BYTES = 16 << 10;
-    private static final int MAX_HEADERS = 100;
+    static final int MAX_HEADERS = 100;
     private static final int IDLE_SECONDS = 180;
     private static final int LINGER_MILLIS = 2_000;
 

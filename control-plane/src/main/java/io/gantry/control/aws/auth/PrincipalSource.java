@@ -2,6 +2,7 @@ package io.gantry.control.aws.auth;
 
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.SigV4;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.State;
 import org.jspecify.annotations.Nullable;
 
@@ -16,4 +17,12 @@ public interface PrincipalSource {
      * The principal of an authenticated caller; null if it is not of this kind or no longer exists.
      */
     @Nullable Principal findPrincipal(State root, Identity caller);
+
+    /**
+     * Replaces another spelling of a principal's name in a permission, such as a passed role's, by
+     * its ARN.
+     */
+    default Permission resolve(State root, String account, Permission permission) {
+        return permission;
+    }
 }

@@ -7,6 +7,7 @@ import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.services.ecs.api.instance.AgentModel;
 import io.gantry.control.services.ecs.auth.TaskPrincipals;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -69,7 +70,6 @@ import software.amazon.awssdk.services.ecs.model.PutAccountSettingDefaultRequest
 import software.amazon.awssdk.services.ecs.model.PutAccountSettingRequest;
 import software.amazon.awssdk.services.ecs.model.PutAttributesRequest;
 import software.amazon.awssdk.services.ecs.model.PutClusterCapacityProvidersRequest;
-import software.amazon.awssdk.services.ecs.model.RegisterContainerInstanceRequest;
 import software.amazon.awssdk.services.ecs.model.RegisterDaemonTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
@@ -146,7 +146,7 @@ public final class EcsPermissions {
         add(
                 all,
                 p -> p.create(p.resources.cluster(p.cluster)),
-                RegisterContainerInstanceRequest.class);
+                AgentModel.RegisterContainerInstanceRequest.class);
         add(
                 all,
                 p -> List.of(p.resources.within(p.cluster)),
@@ -335,13 +335,9 @@ public final class EcsPermissions {
         String definition =
                 name.isEmpty() ? null : resources.definition(name, !daemon.isEmpty()).resource();
         String exec =
-                request.sdkFieldNameToField().get("enableExecuteCommand") == null
-                        ? null
-                        : String.valueOf(
-                                Boolean.TRUE.equals(
-                                        request.sdkFieldNameToField()
-                                                .get("enableExecuteCommand")
-                                                .getValueOrDefault(request)));
+                String.valueOf(
+                        Boolean.TRUE.equals(
+                                RequestMembers.valueOf(request, "enableExecuteCommand")));
         var all = new ArrayList<Permission>();
         for (Permission each : own.isEmpty() ? List.of(resources.within(cluster)) : own) {
             all.add(
@@ -359,9 +355,7 @@ public final class EcsPermissions {
 
     private static List<Permission> passRoles(Scope scope, SdkPojo structure) {
         Set<String> ofTasks = new HashSet<>(texts(structure, "taskRoleArn", "executionRoleArn"));
-        if (structure.sdkFieldNameToField().get("overrides") != null
-                && structure.sdkFieldNameToField().get("overrides").getValueOrDefault(structure)
-                        instanceof SdkPojo overrides) {
+        if (RequestMembers.valueOf(structure, "overrides") instanceof SdkPojo overrides) {
             ofTasks.addAll(RequestMembers.roles(overrides));
         }
         return RequestMembers.roles(structure).stream()

@@ -7,6 +7,7 @@ import io.gantry.common.wire.RoleSession;
 import io.gantry.common.wire.SigV4;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.aws.auth.PrincipalSource;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
@@ -53,6 +54,22 @@ public final class IamPrincipals implements PrincipalSource {
         }
         KeyOwner owner = caller.owner();
         return owner == null || !owner.type().equals(USER) ? null : user(root, owner);
+    }
+
+    @Override
+    public Permission resolve(State root, String account, Permission permission) {
+        Resource<IamRole> role =
+                permission.action().equals("iam:PassRole")
+                        ? IamState.ROLES.find(
+                                IamState.of(root, account), IamState.idOf(permission.resource()))
+                        : null;
+        return role == null
+                ? permission
+                : new Permission(
+                                permission.action(),
+                                role.model().arn(account),
+                                permission.context())
+                        .withResourceTags(role.tags());
     }
 
     private @Nullable Principal user(State root, KeyOwner owner) {

@@ -1,0 +1,262 @@
+package io.gantry.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.wire.Api;
+import io.gantry.control.aws.JsonForm;
+import io.gantry.control.aws.Permissions;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.awscore.AwsClient;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkField;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.core.SdkRequest;
+import software.amazon.awssdk.core.protocol.MarshallingType;
+import software.amazon.awssdk.core.traits.ListTrait;
+import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
+import software.amazon.awssdk.services.codedeploy.CodeDeployClient;
+import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.iam.IamClient;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import software.amazon.awssdk.services.ssm.SsmClient;
+import software.amazon.awssdk.services.sts.StsClient;
+
+/**
+ * Calls every operation that a node serves as a user without rights, with one right, and of another
+ * account.
+ */
+class EveryOperationTest {
+    private static final String OTHER_ACCOUNT = "222222222222";
+    private static final String PRIVATE = "private-to-the-owner";
+
+    /** These need no permission, or are decided by a role's trust policy. */
+    private static final Set<String> WITHOUT_PERMISSION =
+            Set.of("sts:GetCallerIdentity", "sts:AssumeRole", "sts:AssumeRoleWithWebIdentity");
+
+    private final TestNode node = new TestNode();
+
+    private Map<String, AwsClient> clients(AwsCredentials key) {
+        String region = TestNode.REGION;
+        return Map.ofEntries(
+                Map.entry("ecs", node.client(EcsClient.builder(), region, key)),
+                Map.entry("codedeploy", node.client(CodeDeployClient.builder(), region, key)),
+                Map.entry("ec2", node.client(Ec2Client.builder(), region, key)),
+                Map.entry("iam", node.client(IamClient.builder(), region, key)),
+                Map.entry("logs", node.client(CloudWatchLogsClient.builder(), region, key)),
+                Map.entry(
+                        "secretsmanager", node.client(SecretsManagerClient.builder(), region, key)),
+                Map.entry("ssm", node.client(SsmClient.builder(), region, key)),
+                Map.entry("sts", node.client(StsClient.builder(), region, key)));
+    }
+
+    private record Operation(String action, AwsClient client, Method method) {
+        Class<?> type() {
+            return method.getParameterTypes()[0];
+        }
+
+        /**
+         * The response or the error, as text; {@code name} goes into every member that names a
+         * resource.
+         */
+        String call(String name) throws ReflectiveOperationException {
+            var builder = (SdkRequest.Builder) type().getMethod("builder").invoke(null);
+            for (SdkField<?> field : ((SdkPojo) builder).sdkFields()) {
+                if (name != null
+                        && field.memberName()
+                                .matches(
+                                        "(?i)(.*(name|arn|id|identifier)|cluster|service|task|taskDefinition|resource)s?")) {
+                    boolean list = field.marshallingType().equals(MarshallingType.LIST);
+                    SdkField<?> element =
+                            list ? field.getTrait(ListTrait.class).memberFieldInfo() : field;
+                    if (element.marshallingType().equals(MarshallingType.STRING)) {
+                        field.set(builder, list ? List.of(name) : name);
+                    }
+                }
+            }
+            try {
+                return new String(
+                        JsonForm.of((SdkPojo) method.invoke(client, builder.build())),
+                        StandardCharsets.UTF_8);
+            } catch (InvocationTargetException failed) {
+                if (failed.getCause() instanceof AwsServiceException error) {
+                    assertThat(error.statusCode())
+                            .as("%s with %s: %s", action, name, error)
+                            .isLessThan(500);
+                    return error.awsErrorDetails().errorCode()
+                            + ": "
+                            + error.awsErrorDetails().errorMessage();
+                }
+                throw failed;
+            }
+        }
+    }
+
+    private List<Operation> operations(AwsCredentials key) throws ReflectiveOperationException {
+        Map<String, AwsClient> clients = clients(key);
+        var all = new ArrayList<Operation>();
+        for (Api api : Modules.apis(node.logic.modules())) {
+            assertThat(clients).containsKey(api.signingName());
+            AwsClient client = clients.get(api.signingName());
+            for (String name : new TreeSet<>(api.operations())) {
+                Method method =
+                        Stream.of(client.getClass().getInterfaces()[0].getMethods())
+                                .filter(
+                                        each ->
+                                                each.getName().equalsIgnoreCase(name)
+                                                        && each.getParameterCount() == 1
+                                                        && SdkRequest.class.isAssignableFrom(
+                                                                each.getParameterTypes()[0]))
+                                .findFirst()
+                                .orElseThrow();
+                all.add(new Operation(api.signingName() + ':' + name, client, method));
+            }
+        }
+        return all;
+    }
+
+    private AwsCredentials user(String account) {
+        IamClient iam = node.client(IamClient.builder(), TestNode.REGION, account);
+        iam.createUser(r -> r.userName("tester"));
+        var key = iam.createAccessKey(r -> r.userName("tester")).accessKey();
+        return AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey());
+    }
+
+    private void allow(IamClient iam, String element, String action) {
+        String policy =
+                "{'Statement':{'Effect':'Allow','%s':'%s','Resource':'*'}}"
+                        .formatted(element, action)
+                        .replace('\'', '"');
+        iam.putUserPolicy(r -> r.userName("tester").policyName("p").policyDocument(policy));
+    }
+
+    @Test
+    void everyOperationDeclaresItsPermissions() throws Exception {
+        Permissions declared = Modules.permissions(node.logic.modules());
+        assertThat(
+                        Modules.apis(node.logic.modules()).stream()
+                                .flatMap(api -> api.requestTypes().stream()))
+                .hasSizeGreaterThan(250)
+                .filteredOn(
+                        type -> !declared.declares(type) && !declared.isAuthorizedByHandler(type))
+                .isEmpty();
+    }
+
+    @Test
+    void anOperationNeedsItsOwnActionAndNoOther() throws Exception {
+        IamClient iam = node.client(IamClient.builder());
+        List<Operation> operations =
+                operations(user(TestNode.ACCOUNT)).stream()
+                        .filter(each -> !WITHOUT_PERMISSION.contains(each.action()))
+                        .toList();
+        for (Operation operation : operations) {
+            assertThat(operation.call("name"))
+                    .matches("(AccessDenied|AccessDeniedException|UnauthorizedOperation): .*")
+                    .containsIgnoringCase(
+                            "is not authorized to perform: " + operation.action() + " on resource");
+        }
+        for (Operation operation : operations) {
+            allow(iam, "NotAction", operation.action());
+            assertThat(operation.call(null))
+                    .containsIgnoringCase(
+                            "no identity-based policy allows the "
+                                    + operation.action()
+                                    + " action");
+            allow(iam, "Action", operation.action());
+            assertThat(operation.call(null))
+                    .as(operation.action())
+                    .doesNotContain("not authorized");
+        }
+    }
+
+    /** Creates one resource of each service, and returns their names and ARNs. */
+    private List<String> ownersResources() {
+        EcsClient ecs = node.client(EcsClient.builder());
+        var ecsTag =
+                software.amazon.awssdk.services.ecs.model.Tag.builder()
+                        .key("k")
+                        .value(PRIVATE)
+                        .build();
+        node.client(SsmClient.builder())
+                .putParameter(r -> r.name("own").type("String").value(PRIVATE));
+        node.client(CloudWatchLogsClient.builder())
+                .createLogGroup(r -> r.logGroupName("own").tags(Map.of("k", PRIVATE)));
+        String suffix = ":%s:%s:".formatted(TestNode.REGION, TestNode.ACCOUNT);
+        return List.of(
+                "own",
+                "arn:aws:ssm" + suffix + "parameter/own",
+                "arn:aws:logs" + suffix + "log-group:own",
+                ecs.createCluster(r -> r.clusterName("own").tags(ecsTag)).cluster().clusterArn(),
+                ecs.registerTaskDefinition(
+                                r ->
+                                        r.family("own")
+                                                .containerDefinitions(
+                                                        ContainerDefinition.builder()
+                                                                .name("c")
+                                                                .image(PRIVATE)
+                                                                .memory(8)
+                                                                .build()))
+                        .taskDefinition()
+                        .taskDefinitionArn(),
+                node.client(SecretsManagerClient.builder())
+                        .createSecret(r -> r.name("own").secretString(PRIVATE))
+                        .arn(),
+                node.client(Ec2Client.builder())
+                        .createSecurityGroup(r -> r.groupName("own").description(PRIVATE))
+                        .groupId(),
+                node.client(IamClient.builder())
+                        .createPolicy(
+                                r ->
+                                        r.policyName("own")
+                                                .description(PRIVATE)
+                                                .policyDocument(
+                                                        "{\"Version\":\"2012-10-17\",\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"*\",\"Resource\":\"*\"}}"))
+                        .policy()
+                        .arn());
+    }
+
+    @Test
+    void anAdministratorOfAnotherAccountReadsAndChangesNothing() throws Exception {
+        List<String> names = ownersResources();
+        AwsCredentials stranger = user(OTHER_ACCOUNT);
+        allow(node.client(IamClient.builder(), TestNode.REGION, OTHER_ACCOUNT), "Action", "*");
+        List<Operation> reads =
+                operations(AwsBasicCredentials.create(TestNode.ACCOUNT, "secret")).stream()
+                        .filter(
+                                each ->
+                                        each.action().matches(".*:(Get|Describe|List).*")
+                                                && !each.action().endsWith("RandomPassword"))
+                        .toList();
+        List<String> before = callAll(reads, names);
+        assertThat(before)
+                .filteredOn(text -> text.contains(PRIVATE))
+                .hasSizeGreaterThanOrEqualTo(names.size());
+
+        assertThat(callAll(operations(stranger), names)).noneMatch(text -> text.contains(PRIVATE));
+
+        assertThat(callAll(reads, names)).containsExactlyElementsOf(before);
+    }
+
+    private static List<String> callAll(List<Operation> operations, List<String> names)
+            throws ReflectiveOperationException {
+        var results = new ArrayList<String>();
+        for (Operation operation : operations) {
+            for (String name : names) {
+                results.add(operation.action() + ' ' + operation.call(name));
+            }
+        }
+        return results;
+    }
+}
