@@ -168,14 +168,16 @@ class TaskDefinitionRulesTest {
                         "com.amazonaws.ecs.capability.logging-driver.json-file",
                         "com.amazonaws.ecs.capability.privileged-container",
                         "ecs.capability.container-health-check",
-                        "ecs.capability.container-ordering");
+                        "ecs.capability.container-ordering",
+                        "gantry.allow-privileged=true");
     }
 
     @Test
     void theImageCalledHostNeedsAMachineThatRunsProcesses() {
         var checked = check(request(container("main").image("host")));
         assertThat(checked.footprint().attributes())
-                .containsExactly("gantry.capability.process-engine");
+                .containsExactly(
+                        "gantry.capability.process-engine", "gantry.allow-host-processes=true");
         assertThat(check(request(container("main"))).footprint().attributes()).isEmpty();
     }
 
@@ -397,13 +399,18 @@ class TaskDefinitionRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"host,host", "task,task", "host,none", "task,none"})
-    void namespacesMayBeShared(String pid, String ipc) {
+    @CsvSource({"host,host,true", "task,task,false", "host,none,true", "task,none,false"})
+    void namespacesMayBeShared(String pid, String ipc, boolean privileged) {
         var checked = check(request(container("m")).pidMode(pid).ipcMode(ipc));
         assertThat(checked.definition().pidModeAsString()).isEqualTo(pid);
         assertThat(checked.definition().ipcModeAsString()).isEqualTo(ipc);
         assertThat(checked.footprint().attributes())
-                .containsExactly("ecs.capability.pid-ipc-namespace-sharing");
+                .isEqualTo(
+                        privileged
+                                ? List.of(
+                                        "ecs.capability.pid-ipc-namespace-sharing",
+                                        "gantry.allow-privileged=true")
+                                : List.of("ecs.capability.pid-ipc-namespace-sharing"));
     }
 
     @Test
