@@ -21,6 +21,7 @@ import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.workerauth.WorkerPrincipals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

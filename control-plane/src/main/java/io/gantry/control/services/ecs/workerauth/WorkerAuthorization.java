@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.auth;
+package io.gantry.control.services.ecs.workerauth;
 
 import io.gantry.common.wire.Authorization;
 import io.gantry.common.wire.Caller;
