@@ -22,6 +22,7 @@ import io.gantry.control.services.ecs.auth.TaskPrincipals;
 import io.gantry.control.services.ecs.core.transition.EcsState;
 import io.gantry.control.services.ecs.workerauth.WorkerAuthorization;
 import io.gantry.control.services.ecs.workerauth.WorkerPrincipals;
+import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.iam.IamModule;
 import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.core.IamState;
@@ -49,6 +50,7 @@ public final class Modules implements Schema.Source {
         SsmState.declare(schema);
         SecretsState.declare(schema);
         IamState.declare(schema);
+        ElbState.declare(schema);
         JoinGrant.declare(schema);
     }
 

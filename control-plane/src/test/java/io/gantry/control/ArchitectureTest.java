@@ -39,6 +39,7 @@ class ArchitectureTest {
             List.of(
                     List.of("codedeploy"),
                     List.of("ecs"),
+                    List.of("elb"),
                     List.of("ec2", "logs", "secretsmanager", "ssm", "sts"),
                     List.of("iam"));
 
@@ -61,6 +62,7 @@ class ArchitectureTest {
                                                         "io.gantry.common.check..",
                                                         "io.gantry.common.model..",
                                                         "io.gantry.common.table..",
+                                                        "io.gantry.common.traffic..",
                                                         "software.amazon.awssdk.services..model..",
                                                         "software.amazon.awssdk.utils.builder..",
                                                         "com.fasterxml.jackson.annotation..",

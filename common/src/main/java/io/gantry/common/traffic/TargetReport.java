@@ -1,0 +1,12 @@
+package io.gantry.common.traffic;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one data plane has found out about a target.
+ *
+ * @param key see {@link TargetGroupConfig.Target#key}
+ * @param reason for an unhealthy target, AWS's code, such as {@code Target.Timeout}
+ */
+public record TargetReport(
+        String key, boolean healthy, @Nullable String reason, @Nullable String description) {}
