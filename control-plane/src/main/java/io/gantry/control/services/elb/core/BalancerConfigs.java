@@ -1,0 +1,147 @@
+package io.gantry.control.services.elb.core;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.traffic.BalancerConfig;
+import io.gantry.common.traffic.BalancerConfig.Protocol;
+import io.gantry.common.traffic.ListenerRule;
+import io.gantry.common.traffic.TargetGroupConfig;
+import io.gantry.control.kernel.state.Table;
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.elb.core.ElbState.BalancerRow;
+import io.gantry.control.services.elb.core.ElbState.GroupRow;
+import io.gantry.control.services.elb.core.ElbState.ListenerRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.Certificate;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.Listener;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.Matcher;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
+
+/** Derives the configuration of a balancer's data planes from the state. */
+public final class BalancerConfigs {
+    private static final List<Table<String, ?>> SOURCES =
+            List.of(
+                    ElbState.BALANCERS.table(),
+                    ElbState.LISTENERS.table(),
+                    ElbState.RULES.table(),
+                    ElbState.GROUPS.table(),
+                    Targets.TABLE);
+
+    private BalancerConfigs() {}
+
+    /** Whether the configuration of any balancer may differ between two states. */
+    @SuppressWarnings("ReferenceEquality") // A table that was not written is the same object.
+    public static boolean changed(View before, View after) {
+        return SOURCES.stream().anyMatch(table -> before.get(table) != after.get(table));
+    }
+
+    /**
+     * The configuration of a balancer that exists.
+     *
+     * @param certificates finds a certificate by its ARN; one that it does not find is left out
+     */
+    public static BalancerConfig render(
+            View view,
+            String balancerArn,
+            Function<String, BalancerConfig.@Nullable Certificate> certificates) {
+        BalancerRow row =
+                Check.present(ElbState.BALANCERS.find(view, balancerArn), balancerArn).model();
+        List<BalancerConfig.Listener> listeners =
+                ElbState.listeners(view, balancerArn)
+                        .map(listener -> listener(view, listener.model(), certificates))
+                        .toList();
+        return new BalancerConfig(
+                balancerArn,
+                BalancerConfig.Type.valueOf(row.balancer().type().name()),
+                row.balancer().vpcId(),
+                Attributes.withDefaults(Attributes.of(row.balancer()), row.attributes()),
+                listeners,
+                listeners.stream()
+                        .flatMap(listener -> listener.rules().stream())
+                        .flatMap(rule -> Stream.ofNullable(rule.forward()))
+                        .flatMap(forward -> forward.groups().stream())
+                        .map(ListenerRule.Weighted::targetGroupArn)
+                        .distinct()
+                        .sorted()
+                        .map(
+                                arn ->
+                                        group(
+                                                view,
+                                                Check.present(ElbState.GROUPS.find(view, arn), arn)
+                                                        .model()))
+                        .toList());
+    }
+
+    private static BalancerConfig.Listener listener(
+            View view,
+            ListenerRow row,
+            Function<String, BalancerConfig.@Nullable Certificate> certificates) {
+        Listener listener = row.listener();
+        var rules = new ArrayList<ListenerRule>();
+        ElbState.rules(view, listener.listenerArn())
+                .map(rule -> rule.model().rule())
+                .forEach(
+                        rule ->
+                                rules.add(
+                                        ListenerRules.render(
+                                                rule.priority(),
+                                                rule.conditions(),
+                                                rule.actions())));
+        rules.add(ListenerRules.render("default", List.of(), listener.defaultActions()));
+        return new BalancerConfig.Listener(
+                listener.listenerArn(),
+                Protocol.valueOf(listener.protocolAsString()),
+                listener.port(),
+                listener.sslPolicy(),
+                listener.alpnPolicy(),
+                Stream.concat(
+                                listener.certificates().stream().map(Certificate::certificateArn),
+                                row.certificates().stream())
+                        .distinct()
+                        .flatMap(arn -> Stream.ofNullable(certificates.apply(arn)))
+                        .toList(),
+                Attributes.withDefaults(Attributes.of(listener), row.attributes()),
+                List.copyOf(rules));
+    }
+
+    private static TargetGroupConfig group(View view, GroupRow row) {
+        TargetGroup group = row.group();
+        return new TargetGroupConfig(
+                group.targetGroupArn(),
+                Protocol.valueOf(group.protocolAsString()),
+                group.protocolVersion(),
+                Attributes.withDefaults(Attributes.of(group), row.attributes()),
+                healthCheck(group),
+                Targets.ofGroup(view, group.targetGroupArn())
+                        .map(
+                                target ->
+                                        new TargetGroupConfig.Target(
+                                                target.registrationKey(),
+                                                target.address(),
+                                                target.port(),
+                                                target.inVpc(),
+                                                target.health() == TargetRow.Health.DRAINING,
+                                                target.health() == TargetRow.Health.HEALTHY))
+                        .toList());
+    }
+
+    private static TargetGroupConfig.HealthCheck healthCheck(TargetGroup group) {
+        Matcher matcher = group.matcher();
+        return new TargetGroupConfig.HealthCheck(
+                Protocol.valueOf(group.healthCheckProtocolAsString()),
+                group.healthCheckPort().equals("traffic-port")
+                        ? 0
+                        : Integer.parseInt(group.healthCheckPort()),
+                group.healthCheckPath() == null ? "" : group.healthCheckPath(),
+                group.healthCheckIntervalSeconds(),
+                group.healthCheckTimeoutSeconds(),
+                group.healthyThresholdCount(),
+                group.unhealthyThresholdCount(),
+                matcher == null
+                        ? ""
+                        : matcher.grpcCode() == null ? matcher.httpCode() : matcher.grpcCode());
+    }
+}

@@ -1,0 +1,130 @@
+package io.gantry.control.services.elb.core;
+
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Reply.Rejected;
+import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.elb.core.ElbState.BalancerRow;
+import io.gantry.control.services.elb.core.ElbState.GroupRow;
+import io.gantry.control.services.elb.core.ElbState.ListenerRow;
+import io.gantry.control.services.elb.core.ElbState.RuleRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.Action;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.Listener;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.ProtocolEnum;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
+
+/** Stores listeners and rules with their references, if their target groups fit the listener. */
+public final class ListenerWrites {
+    private static final int MAX_LISTENERS = 50;
+    private static final int MAX_RULES_PER_LISTENER = 100;
+
+    private ListenerWrites() {}
+
+    /** Keeps the row's references to other services, and derives those within this one. */
+    static Reply putListener(Tx tx, Resource<ListenerRow> row) {
+        Listener listener = row.model().listener();
+        if (row.version() == 0
+                && ElbState.listeners(tx, listener.loadBalancerArn()).count() >= MAX_LISTENERS) {
+            return new Rejected(
+                    "TooManyListeners",
+                    "A load balancer can have %d listeners".formatted(MAX_LISTENERS));
+        }
+        Rejected rejected = validate(tx, listener, listener.defaultActions());
+        if (rejected != null) {
+            return rejected;
+        }
+        List<String> references =
+                references(
+                        ElbState.BALANCERS.reference(listener.loadBalancerArn()),
+                        listener.defaultActions());
+        row.references().stream()
+                .filter(reference -> !reference.startsWith("elb."))
+                .forEach(references::add);
+        return ElbState.LISTENERS.put(tx, row.withReferences(references));
+    }
+
+    static Reply putRule(Tx tx, Resource<RuleRow> row) {
+        String listenerArn = row.model().listenerArn();
+        Resource<ListenerRow> listener = ElbState.LISTENERS.find(tx, listenerArn);
+        if (listener == null) {
+            return ElbState.LISTENERS.notFound(listenerArn);
+        }
+        if (row.version() == 0
+                && ElbState.rules(tx, listenerArn).count() >= MAX_RULES_PER_LISTENER) {
+            return new Rejected(
+                    "TooManyRules",
+                    "A listener can have %d rules".formatted(MAX_RULES_PER_LISTENER));
+        }
+        List<Action> actions = row.model().rule().actions();
+        Rejected rejected = validate(tx, listener.model().listener(), actions);
+        return rejected != null
+                ? rejected
+                : ElbState.RULES.put(
+                        tx,
+                        row.withReferences(
+                                references(ElbState.LISTENERS.reference(listenerArn), actions)));
+    }
+
+    private static List<String> references(String parent, List<Action> actions) {
+        var references = new ArrayList<>(List.of(parent));
+        ForwardActions.weights(actions)
+                .keySet()
+                .forEach(arn -> references.add(ElbState.GROUPS.reference(arn)));
+        return references;
+    }
+
+    private static @Nullable Rejected validate(View view, Listener listener, List<Action> actions) {
+        Resource<BalancerRow> balancer = ElbState.BALANCERS.find(view, listener.loadBalancerArn());
+        if (balancer == null) {
+            return ElbState.BALANCERS.notFound(listener.loadBalancerArn());
+        }
+        for (String arn : ForwardActions.weights(actions).keySet()) {
+            Resource<GroupRow> row = ElbState.GROUPS.find(view, arn);
+            if (row == null) {
+                return new Rejected(
+                        "TargetGroupNotFound", "Target groups '%s' not found".formatted(arn));
+            }
+            TargetGroup group = row.model().group();
+            if (!group.vpcId().equals(balancer.model().balancer().vpcId())) {
+                return new Rejected(
+                        "InvalidConfigurationRequest",
+                        "The following target groups are in a different VPC than load balancer '%s': %s"
+                                .formatted(balancer.id(), arn));
+            }
+            if (ElbState.balancersOf(view, arn).stream()
+                    .anyMatch(other -> !other.equals(balancer.id()))) {
+                return new Rejected(
+                        "TargetGroupAssociationLimit",
+                        "The following target groups cannot be associated with more than one load balancer: "
+                                + arn);
+            }
+            if (!groupProtocols(listener.protocol()).contains(group.protocol())) {
+                return new Rejected(
+                        "IncompatibleProtocols",
+                        "The listener and the following target groups have incompatible protocols: "
+                                + arn);
+            }
+            if (listener.protocol() == ProtocolEnum.HTTP
+                    && !"HTTP1".equals(group.protocolVersion())) {
+                return new Rejected(
+                        "InvalidLoadBalancerAction",
+                        "Listener protocol 'HTTP' is not supported with a target group with the protocol-version '%s'"
+                                .formatted(group.protocolVersion()));
+            }
+        }
+        return null;
+    }
+
+    private static Set<ProtocolEnum> groupProtocols(ProtocolEnum listener) {
+        return switch (listener) {
+            case HTTP, HTTPS -> Set.of(ProtocolEnum.HTTP, ProtocolEnum.HTTPS);
+            case TLS -> Set.of(ProtocolEnum.TCP, ProtocolEnum.TLS);
+            default -> Set.copyOf(List.of(listener, ProtocolEnum.TCP_UDP));
+        };
+    }
+}
