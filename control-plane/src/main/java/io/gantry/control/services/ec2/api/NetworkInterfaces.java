@@ -109,7 +109,9 @@ final class NetworkInterfaces {
                 .description(
                         (eni.ofNatGateway()
                                         ? "Interface for NAT Gateway "
-                                        : "Interface for ECS task ")
+                                        : eni.ofLoadBalancer()
+                                                ? "Interface for load balancer node "
+                                                : "Interface for ECS task ")
                                 + eni.owner())
                 .interfaceType(eni.ofNatGateway() ? "nat_gateway" : "interface")
                 .status(NetworkInterfaceStatus.IN_USE)

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The network interface of a task. A NAT gateway holds its private address with one too.
  *
- * @param owner the id of the task or NAT gateway
+ * @param owner the id of the task, NAT gateway or node of a load balancer
  * @param tunnel the VXLAN endpoint of the task's worker; empty if it has none
  */
 public record TaskInterface(
@@ -40,6 +40,10 @@ public record TaskInterface(
         HexFormat hex = HexFormat.of();
         return "02:"
                 + hex.withDelimiter(":").formatHex(hex.parseHex(id, id.length() - 10, id.length()));
+    }
+
+    public boolean ofLoadBalancer() {
+        return owner.startsWith("elb-");
     }
 
     public boolean ofNatGateway() {

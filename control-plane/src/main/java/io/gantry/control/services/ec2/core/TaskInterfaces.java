@@ -150,6 +150,28 @@ public final class TaskInterfaces {
         return Resource.of(created.id(), created).withReferences(references);
     }
 
+    /** Replaces the security groups of an interface. */
+    public static void setGroups(Tx tx, TaskInterface eni, List<String> groups) {
+        Resource<TaskInterface> changed =
+                rowOf(
+                        new TaskInterface(
+                                eni.id(),
+                                eni.owner(),
+                                eni.vpcId(),
+                                eni.subnetId(),
+                                eni.subnetCidr(),
+                                eni.privateIp(),
+                                eni.publicIp(),
+                                eni.privateDnsName(),
+                                groups,
+                                eni.tunnel()));
+        INTERFACES.put(
+                tx,
+                Check.present(INTERFACES.find(tx, eni.id()), eni.id())
+                        .withModel(changed.model())
+                        .withReferences(changed.references()));
+    }
+
     /** Deletes the interface of a task, if it has one, and frees its addresses. */
     public static void release(Tx tx, String taskId) {
         TaskInterface attached = of(tx, taskId);

@@ -123,6 +123,7 @@ public final class ElbState {
         GROUPS.declare(schema);
         LISTENERS.declare(schema);
         RULES.declare(schema);
+        BalancerAddresses.declare(schema);
         Targets.declare(schema);
     }
 

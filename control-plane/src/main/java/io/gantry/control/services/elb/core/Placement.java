@@ -1,0 +1,27 @@
+package io.gantry.control.services.elb.core;
+
+import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.AccountRegion;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The address of a balancer and the workers that serve it. */
+public record Placement(
+        String balancerArn, AccountRegion region, String address, List<Node> nodes) {
+    /**
+     * A balancer on one worker.
+     *
+     * @param id also the owner of its network interface
+     * @param tunnel the worker's VXLAN endpoint
+     * @param retiredAtMillis since when it accepts no connections; 0 if it does
+     */
+    public record Node(String id, WorkerId worker, String tunnel, long retiredAtMillis) {
+        public boolean retired() {
+            return retiredAtMillis != 0;
+        }
+    }
+
+    public @Nullable Node nodeOn(WorkerId worker) {
+        return nodes.stream().filter(node -> node.worker().equals(worker)).findFirst().orElse(null);
+    }
+}
