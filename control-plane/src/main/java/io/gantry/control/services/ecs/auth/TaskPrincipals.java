@@ -5,6 +5,7 @@ import io.gantry.common.model.Arn;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Identity;
+import io.gantry.control.aws.Launchers;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.aws.auth.PrincipalSource;
 import io.gantry.control.aws.policy.Permission;

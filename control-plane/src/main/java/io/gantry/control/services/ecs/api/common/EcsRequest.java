@@ -2,11 +2,11 @@ package io.gantry.control.services.ecs.api.common;
 
 import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.Launchers;
 import io.gantry.control.aws.LogAccess;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Token;
-import io.gantry.control.services.ecs.auth.Launchers;
 import io.gantry.control.services.ecs.core.command.RecordLauncher;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ServiceKey;

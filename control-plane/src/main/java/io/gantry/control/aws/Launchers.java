@@ -1,10 +1,9 @@
-package io.gantry.control.services.ecs.auth;
+package io.gantry.control.aws;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.KeyOwner;
-import io.gantry.control.aws.Authorizer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -25,7 +24,7 @@ public final class Launchers {
                 : JsonMapper.shared().writeValueAsString(new Stored(caller.role(), caller.owner()));
     }
 
-    static Identity decode(String launchedBy, String region) {
+    public static Identity decode(String launchedBy, String region) {
         Stored stored = JsonMapper.shared().readValue(launchedBy, Stored.class);
         return new Identity("", region, "", stored.role(), stored.owner());
     }
