@@ -104,7 +104,7 @@ final class AuditCommand implements Callable<Integer> {
     /** When, who, from where, what, how it went. */
     static String text(JsonNode call, ZoneId zone) {
         JsonNode who = call.path("userIdentity");
-        String arn = who.path("arn").asString("");
+        String arn = who.path("arn").asString(who.path("principalId").asString(""));
         String parameters = call.path("requestParameters").toString();
         String error = call.path("errorCode").asString("");
         String message = call.path("errorMessage").asString("");

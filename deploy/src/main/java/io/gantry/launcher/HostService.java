@@ -84,7 +84,7 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
                             "systemd-sysusers",
                             home.resolve("systemd/gantry.sysusers.conf").toString()));
             Tool.run("", List.of("chgrp", "gantry", files.config(kind).toString()));
-            // systemd gives the data directory to the unit's user, with all that it holds.
+            Tool.run("", List.of("chown", "-R", "gantry:gantry", files.data(kind).toString()));
         }
         Tool.run("", List.of("systemctl", "daemon-reload"));
         Tool.run("", List.of("systemctl", "enable", "--now", unit()));

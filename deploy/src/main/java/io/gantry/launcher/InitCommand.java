@@ -1,7 +1,7 @@
 package io.gantry.launcher;
 
-import io.gantry.common.config.Settings;
 import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.JoinToken;
 import io.gantry.launcher.Member.Kind;
@@ -12,7 +12,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,8 +37,11 @@ final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Settings settings = Settings.of(null, Map.of("GANTRY_REGION", region));
-        region = settings.build(() -> settings.region("REGION", "us-east-1"));
+        region = region.strip().toLowerCase(Locale.ROOT);
+        if (!AccountRegion.isRegion(region)) {
+            throw new Failure(
+                    "--region takes a region such as us-east-1, not '%s'.".formatted(region));
+        }
         HostFiles files = host.files();
         files.locked(() -> init(files));
         return 0;

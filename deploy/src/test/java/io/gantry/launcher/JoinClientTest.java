@@ -12,7 +12,10 @@ import io.gantry.control.kernel.tls.JoinToken;
 import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.control.kernel.tls.TlsMode;
 import io.gantry.launcher.Member.Kind;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,6 +116,28 @@ class JoinClientTest {
                 .hasMessageContaining("AccessDenied");
         assertThatThrownBy(() -> client(token.replace("worker", "node")).redeem("n2"))
                 .hasMessageContaining("cannot join a node");
+    }
+
+    @Test
+    void aJoinIsAuditedWithoutItsSecrets() {
+        String token = token(root, "worker", 60);
+        JoinClient.Grant grant = client(token).redeem("audited");
+        String record = Patience.await(Duration.ofMinutes(1), () -> auditRecord("audited"));
+        assertThat(record)
+                .contains("\"type\":\"JoinToken\"")
+                .doesNotContain(token, grant.key().secret());
+    }
+
+    private static String auditRecord(String word) {
+        try (var records =
+                new BufferedReader(
+                        new InputStreamReader(
+                                root.api().stream("audit", JsonNodeFactory.instance.objectNode()),
+                                StandardCharsets.UTF_8))) {
+            return records.lines().filter(line -> line.contains(word)).findFirst().orElse(null);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     @Test

@@ -19,6 +19,9 @@ public record Identity(
     /** Whoever sends a request that needs no signature. */
     public static final Identity ANONYMOUS = new Identity("anonymous", "us-east-1", "");
 
+    /** A machine that has presented a valid join token, as audit records name it. */
+    public static final Identity JOIN_TOKEN = new Identity("join-token", "us-east-1", "");
+
     /** The holder of a key of the account. */
     public Identity(String accessKey, String region, String service) {
         this(accessKey, region, service, null, null);

@@ -181,7 +181,7 @@ public final class OperatorApi {
             if (call != null && !call.needsSignature()) {
                 HttpReply reply = whenAllowed.apply(Identity.ANONYMOUS);
                 // As with signatures, only callers who have authenticated are audited.
-                asker.set(Identity.ANONYMOUS);
+                asker.set(Identity.JOIN_TOKEN);
                 return reply;
             }
             Identity identity = authentication.authenticate(request);

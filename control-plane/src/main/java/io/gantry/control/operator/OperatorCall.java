@@ -17,7 +17,7 @@ public interface OperatorCall {
         return answer(request);
     }
 
-    /** False for a call that authenticates its caller itself, by what the request holds. */
+    /** False for a call that authenticates its caller itself, by a join token. */
     default boolean needsSignature() {
         return true;
     }

@@ -71,6 +71,11 @@ final class Trail {
             identity.put("accountId", owner.account());
             return identity.put("accessKeyId", who.accessKey());
         }
+        if (who.equals(Identity.JOIN_TOKEN)) {
+            identity.put("type", "JoinToken");
+            identity.put("principalId", who.accessKey());
+            return identity.put("accountId", account);
+        }
         if (role == null) {
             identity.put("type", "Root");
             identity.put("principalId", account);
