@@ -196,6 +196,7 @@ public final class EcsPermissions {
     }
 
     private static void declareTasks(Permissions all) {
+        all.all(ExecuteCommandRequest.class, EcsPermissions::execute);
         add(
                 all,
                 p -> p.create(p.resources.definition(text(p.request, "family") + ":*", false)),
@@ -297,8 +298,7 @@ public final class EcsPermissions {
                 DescribeDaemonRevisionsRequest.class);
     }
 
-    /** What ExecuteCommand needs. */
-    public static List<Permission> execute(Scope scope, ExecuteCommandRequest request) {
+    private static List<Permission> execute(Scope scope, ExecuteCommandRequest request) {
         var p = new EcsPermissions(scope, request);
         Permission task = p.resources.task(p.cluster, text(request, "task"));
         return List.of(

@@ -4,7 +4,6 @@ import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
-import io.gantry.control.services.ecs.api.EcsPermissions;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.task.CommandSessions.Ticket;
 import java.util.List;
@@ -40,7 +39,6 @@ public final class SessionApi implements ServiceModule {
     @Override
     public Permissions permissions() {
         return new Permissions()
-                .all(ExecuteCommandRequest.class, EcsPermissions::execute)
                 .one(
                         ResumeSessionRequest.class,
                         (scope, request) ->
