@@ -66,7 +66,7 @@ final class ArchitectureTest {
                 .resideOutsideOfPackages(
                         "io.gantry.worker",
                         "io.gantry.worker.balancer",
-"io.gantry.worker.session..",
+                        "io.gantry.worker.session..",
                         "io.gantry.worker.endpoints..",
                         "io.gantry.worker.streams..")
                 .should()

@@ -1,0 +1,119 @@
+package io.gantry.worker.balancer;
+
+import io.gantry.common.traffic.ListenerRule.Forward;
+import io.gantry.common.traffic.ListenerRule.Weighted;
+import io.gantry.common.traffic.TargetGroupConfig;
+import io.gantry.common.traffic.TargetReport;
+import io.gantry.worker.balancer.core.WeightedChoice;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/** What the listeners of one balancer share: networks, target groups and the idle timer. */
+final class Balancer {
+    /** Client connections and UDP flows of one balancer; further ones are closed at once. */
+    private static final int MAX_CLIENTS = 50_000;
+
+    private static final long IDLE_CHECK_MILLIS = 250;
+    private static final long ORIGIN_NANOS = System.nanoTime();
+
+    /** A connection, request or flow that has an idle timeout. */
+    interface Timed {
+        void checkTimeout(long nowMillis);
+    }
+
+    final BalancerServer.Environment environment;
+    final Network host;
+    final Network vpc;
+    final Set<Timed> timed = new HashSet<>();
+    private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
+    private final long idleTimer;
+    private List<TargetReport> reported = List.of();
+
+    Balancer(BalancerServer.Environment environment, ContextInternal context) {
+        this.environment = environment;
+        host = new Network(context);
+        // A socket keeps the namespace that it was made in, so both sides can share one thread.
+        vpc =
+                new Network(
+                        ((VertxInternal) environment.vpc())
+                                .contextBuilder()
+                                .withEventLoop(context.nettyEventLoop())
+                                .build());
+        idleTimer =
+                environment
+                        .host()
+                        .setPeriodic(
+                                IDLE_CHECK_MILLIS,
+                                _ -> {
+                                    long now = nowMillis();
+                                    List.copyOf(timed).forEach(each -> each.checkTimeout(now));
+                                });
+    }
+
+    /** Monotonic and positive. */
+    static long nowMillis() {
+        return 1 + (System.nanoTime() - ORIGIN_NANOS) / 1_000_000;
+    }
+
+    long after(long delayMillis, Handler<Long> action) {
+        return host.call(vertx -> vertx.setTimer(Math.max(1, delayMillis), action));
+    }
+
+    boolean admits(String protocol, String clientAddress, int listenerPort) {
+        return timed.size() < MAX_CLIENTS
+                && environment.ingress().allows(protocol, clientAddress, listenerPort);
+    }
+
+    void update(List<TargetGroupConfig> wanted) {
+        var leaving = new HashSet<>(groups.keySet());
+        for (TargetGroupConfig config : wanted) {
+            leaving.remove(config.arn());
+            groups.computeIfAbsent(config.arn(), _ -> new TargetGroup(this, config)).update(config);
+        }
+        leaving.forEach(arn -> Objects.requireNonNull(groups.remove(arn)).close());
+        report();
+    }
+
+    /** Picks the group that the token names if the action still has it, or else one by weight. */
+    @Nullable TargetGroup group(Forward forward, @Nullable String stickyToken) {
+        if (stickyToken != null) {
+            for (Weighted each : forward.groups()) {
+                TargetGroup group = groups.get(each.targetGroupArn());
+                if (group != null && group.token.equals(stickyToken)) {
+                    return group;
+                }
+            }
+        }
+        Weighted chosen =
+                forward.groups().size() == 1
+                        ? forward.groups().getFirst()
+                        : WeightedChoice.pick(
+                                forward.groups(), Weighted::weight, ThreadLocalRandom.current());
+        return chosen == null ? null : groups.get(chosen.targetGroupArn());
+    }
+
+    void report() {
+        List<TargetReport> reports =
+                groups.values().stream().flatMap(TargetGroup::reports).toList();
+        if (!reports.equals(reported)) {
+            reported = reports;
+            environment.reports().accept(reports);
+        }
+    }
+
+    Future<?> close() {
+        environment.host().cancelTimer(idleTimer);
+        groups.values().forEach(TargetGroup::close);
+        return Future.join(host.close(), vpc.close());
+    }
+}

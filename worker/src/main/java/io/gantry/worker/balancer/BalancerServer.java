@@ -1,0 +1,172 @@
+package io.gantry.worker.balancer;
+
+import io.gantry.common.traffic.BalancerConfig;
+import io.gantry.common.traffic.BalancerConfig.Listener;
+import io.gantry.common.traffic.BalancerConfig.Protocol;
+import io.gantry.common.traffic.TargetReport;
+import io.gantry.worker.balancer.core.Attributes;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one load balancer. Any thread may call it; calls take effect in order. */
+public final class BalancerServer {
+    /**
+     * Where a balancer runs. The callbacks run on its event loop and must not block.
+     *
+     * @param host listens, and calls the targets outside the VPC
+     * @param vpc opens its sockets in the balancer's network namespace; may be {@code host}
+     * @param localPort the port to bind for a listener's port
+     * @param reports gets the reports on all checked targets whenever one changes
+     */
+    public record Environment(
+            Vertx host,
+            Vertx vpc,
+            String bindAddress,
+            IntUnaryOperator localPort,
+            Ingress ingress,
+            Consumer<List<TargetReport>> reports) {}
+
+    /** The balancer's security groups, asked once for each connection or UDP flow. */
+    @FunctionalInterface
+    public interface Ingress {
+        /** The protocol is {@code tcp} or {@code udp}. */
+        boolean allows(String protocol, String clientAddress, int listenerPort);
+    }
+
+    private record Binding(Protocol protocol, int port) {}
+
+    private final Environment environment;
+    private final ContextInternal context;
+    private final Map<Binding, Frontend> frontends = new HashMap<>();
+    private @Nullable Balancer balancer;
+    private Future<?> lastCall = Future.succeededFuture();
+    private boolean closed;
+
+    public BalancerServer(Environment environment) {
+        this.environment = environment;
+        context = ((VertxInternal) environment.host()).createEventLoopContext();
+    }
+
+    /**
+     * Puts a configuration in force; only a listener that is gone loses its connections. If a
+     * listener cannot start, the future fails, the others serve, and the next call tries again.
+     */
+    public Future<Void> apply(BalancerConfig config) {
+        return inOrder(
+                () -> closed ? Future.failedFuture("the balancer is closed") : reconcile(config));
+    }
+
+    /** Closes all listeners and connections. */
+    public Future<Void> close() {
+        return inOrder(
+                () -> {
+                    closed = true;
+                    return unbindAllBut(Set.of())
+                            .eventually(
+                                    () ->
+                                            balancer == null
+                                                    ? Future.succeededFuture()
+                                                    : balancer.close());
+                });
+    }
+
+    private Future<Void> inOrder(Supplier<Future<?>> call) {
+        Promise<Void> done = Promise.promise();
+        context.runOnContext(
+                _ -> {
+                    Promise<Void> turn = context.promise();
+                    Future<?> previous = lastCall;
+                    lastCall =
+                            turn.future()
+                                    .compose(_ -> call.get().<Void>mapEmpty())
+                                    .onComplete(done);
+                    previous.onComplete(_ -> turn.complete());
+                });
+        return done.future();
+    }
+
+    private Future<?> reconcile(BalancerConfig config) {
+        Balancer shared = balancer == null ? new Balancer(environment, context) : balancer;
+        balancer = shared;
+        shared.update(config.targetGroups());
+        var attributes = new Attributes(config.attributes());
+        Map<Binding, Listener> wanted = new LinkedHashMap<>();
+        for (Listener listener : config.listeners()) {
+            for (Protocol protocol :
+                    listener.protocol() == Protocol.TCP_UDP
+                            ? List.of(Protocol.TCP, Protocol.UDP)
+                            : List.of(listener.protocol())) {
+                wanted.put(new Binding(protocol, listener.port()), listener);
+            }
+        }
+        Future<?> unbound = unbindAllBut(wanted.keySet());
+        List<Future<?>> results = new ArrayList<>();
+        wanted.forEach(
+                (binding, listener) -> {
+                    // Rules change in the same turn of the event loop as the groups that they name.
+                    Future<?> ready =
+                            frontends.containsKey(binding) ? context.succeededFuture() : unbound;
+                    results.add(
+                            ready.transform(_ -> configure(shared, binding, listener, attributes))
+                                    .recover(
+                                            failure ->
+                                                    Future.failedFuture(
+                                                            new IllegalStateException(
+                                                                    "listener on port "
+                                                                            + listener.port()
+                                                                            + ": "
+                                                                            + failure,
+                                                                    failure))));
+                });
+        results.add(unbound);
+        return Future.join(results);
+    }
+
+    private Future<?> configure(
+            Balancer shared, Binding binding, Listener listener, Attributes attributes) {
+        Frontend running = frontends.get(binding);
+        if (running != null) {
+            running.update(listener, attributes);
+            return Future.succeededFuture();
+        }
+        return shared.host.call(
+                _ -> {
+                    Frontend frontend =
+                            switch (binding.protocol()) {
+                                case HTTP, HTTPS -> new HttpFrontend(shared, listener, attributes);
+                                case TCP, TLS, TCP_UDP -> new TcpFrontend(shared, listener);
+                                case UDP -> new UdpFrontend(shared, listener);
+                            };
+                    return frontend.listen(
+                                    environment.bindAddress(),
+                                    environment.localPort().applyAsInt(binding.port()))
+                            .onSuccess(_ -> frontends.put(binding, frontend))
+                            .onFailure(_ -> frontend.close());
+                });
+    }
+
+    private Future<?> unbindAllBut(Set<Binding> kept) {
+        List<Future<?>> closing = new ArrayList<>();
+        frontends.forEach(
+                (binding, frontend) -> {
+                    if (!kept.contains(binding)) {
+                        closing.add(frontend.close());
+                    }
+                });
+        frontends.keySet().retainAll(kept);
+        return Future.join(closing);
+    }
+}

@@ -1,0 +1,166 @@
+package io.gantry.worker.balancer;
+
+import io.gantry.worker.balancer.core.HttpSettings;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client's side of one request: its idle timeout, the balancer's own responses, and its end.
+ */
+final class Exchange implements Upstream.User {
+    private static final int HTTP2_INTERNAL_ERROR = 2;
+
+    final HttpFrontend frontend;
+    final ClientConnection client;
+    final HttpServerRequest request;
+    final HttpServerResponse response;
+    final HttpSettings settings;
+
+    /** Runs once, however the exchange ends. */
+    Runnable onFinish = () -> {};
+
+    /** The status for an idle timeout before the response. */
+    IntSupplier timeoutStatus = () -> 408;
+
+    private long activeMillis = Balancer.nowMillis();
+    private boolean finished;
+    private boolean closeAfter;
+
+    Exchange(HttpFrontend frontend, ClientConnection client, HttpServerRequest request) {
+        this.frontend = frontend;
+        this.client = client;
+        this.request = request;
+        response = request.response();
+        settings = frontend.settings();
+    }
+
+    /** Routes as soon as the client has read enough of the earlier responses. */
+    void start(Runnable route) {
+        client.exchanges.add(this);
+        request.pause();
+        request.exceptionHandler(_ -> abort());
+        response.closeHandler(_ -> finish());
+        if (client.isHttp2() || !response.writeQueueFull()) {
+            route.run();
+            return;
+        }
+        response.drainHandler(
+                _ -> {
+                    response.drainHandler(null);
+                    if (!finished) {
+                        route.run();
+                    }
+                });
+    }
+
+    void touch() {
+        activeMillis = Balancer.nowMillis();
+    }
+
+    boolean isFinished() {
+        return finished;
+    }
+
+    void checkTimeout(long nowMillis) {
+        if (nowMillis - activeMillis >= settings.idleMillis()) {
+            int status = timeoutStatus.getAsInt();
+            if (status == 408) {
+                reject(status);
+            } else {
+                respond(status);
+            }
+        }
+    }
+
+    /** Responds, and closes an HTTP/1 connection, on which the next request cannot be located. */
+    void reject(int status) {
+        closeAfterResponse();
+        respond(status);
+    }
+
+    void closeAfterResponse() {
+        if (!client.isHttp2()) {
+            closeAfter = true;
+            client.ignoreFurtherRequests();
+        }
+    }
+
+    /** Responds with a short page, or aborts if a target's response has begun. */
+    void respond(int status) {
+        String title = HttpResponseStatus.valueOf(status).toString();
+        respond(
+                status,
+                "text/html",
+                "<html><head><title>"
+                        + title
+                        + "</title></head><body><h1>"
+                        + title
+                        + "</h1></body></html>\n");
+    }
+
+    void respond(int status, String contentType, String body) {
+        if (finished || response.headWritten() || response.closed()) {
+            abort();
+            return;
+        }
+        response.setStatusCode(status).putHeader("content-type", contentType);
+        if (request.headers().contains("expect")) {
+            // The client may or may not send the body that it announced.
+            closeAfterResponse();
+        }
+        completeHead();
+        end(Buffer.buffer(status == 204 ? "" : body));
+    }
+
+    /** Adds the headers that every response of this listener has. */
+    void completeHead() {
+        settings.responseHeaders()
+                .forEach(header -> response.putHeader(header.getKey(), header.getValue()));
+        if (client.isExpired()) {
+            closeAfterResponse();
+        }
+        if (closeAfter) {
+            response.putHeader("connection", "close");
+        }
+    }
+
+    /** Ends the response, and discards what is left of the request. */
+    void end(@Nullable Buffer last) {
+        finish();
+        var written = last == null ? response.end() : response.end(last);
+        if (closeAfter) {
+            written.onComplete(_ -> client.close());
+        }
+        if (!request.isEnded()) {
+            request.handler(null).resume();
+        }
+    }
+
+    /** Breaks off, so that the client cannot take a partial response for a whole one. */
+    @Override
+    public void abort() {
+        if (finish()) {
+            if (request.version() == HttpVersion.HTTP_2) {
+                response.reset(HTTP2_INTERNAL_ERROR);
+            } else {
+                client.close();
+            }
+        }
+    }
+
+    /** Returns false if the exchange had finished before. */
+    boolean finish() {
+        if (finished) {
+            return false;
+        }
+        finished = true;
+        client.finished(this);
+        onFinish.run();
+        return true;
+    }
+}

@@ -1,0 +1,318 @@
+package io.gantry.worker.balancer;
+
+import io.gantry.common.traffic.ListenerRule.Forward;
+import io.netty.channel.ConnectTimeoutException;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.HostAndPort;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Streams one request to a target and its response back. It tries again only if no target can have
+ * seen the request, or if a pooled connection closed under an idempotent request without a body.
+ */
+final class Forwarding {
+    private static final int MAX_ATTEMPTS = 5;
+    private static final int HTTP2_CANCEL = 8;
+    private static final Set<String> IDEMPOTENT = Set.of("GET", "HEAD", "OPTIONS", "PUT", "DELETE");
+
+    private final Exchange exchange;
+    private final HttpServerRequest request;
+    private final HttpServerResponse response;
+    private final Forward forward;
+    private final TargetGroup group;
+    private final HostAndPort authority;
+    private final MultiMap headers;
+    private final boolean webSocket;
+    private final List<Upstream> unreachable = new ArrayList<>();
+    private @Nullable Upstream target;
+    private @Nullable HttpClientRequest outbound;
+    private int attempts;
+    private boolean headSent;
+    private boolean bodySent;
+    private boolean requestEnded;
+    private boolean responseEnded;
+
+    private Forwarding(
+            Exchange exchange,
+            Forward forward,
+            TargetGroup group,
+            HostAndPort authority,
+            MultiMap headers) {
+        this.exchange = exchange;
+        this.forward = forward;
+        this.group = group;
+        this.authority =
+                ForwardedHeaders.targetAuthority(
+                        authority, exchange.frontend.port, exchange.settings);
+        this.headers = headers;
+        request = exchange.request;
+        response = exchange.response;
+        webSocket =
+                request.version() == HttpVersion.HTTP_1_1
+                        && request.method().equals(HttpMethod.GET)
+                        && "websocket".equalsIgnoreCase(request.getHeader("upgrade"))
+                        && !request.headers().contains("transfer-encoding")
+                        && Objects.requireNonNullElse(request.getHeader("content-length"), "0")
+                                .equals("0");
+    }
+
+    static void start(Exchange exchange, Forward forward, HostAndPort authority) {
+        HttpServerRequest request = exchange.request;
+        TargetGroup group =
+                exchange.frontend.balancer.group(
+                        forward, Stickiness.groupToken(forward, request.headers()));
+        if (group == null) {
+            exchange.respond(503);
+            return;
+        }
+        boolean grpc = "GRPC".equals(group.config().protocolVersion());
+        if ((Upstream.usesHttp2(group.config()) && request.version() != HttpVersion.HTTP_2)
+                || (grpc && !request.method().equals(HttpMethod.POST))) {
+            // AWS's status for a request that the group's protocol version cannot carry.
+            exchange.respond(464);
+            return;
+        }
+        MultiMap headers;
+        try {
+            headers = ForwardedHeaders.forTarget(exchange);
+        } catch (IllegalArgumentException invalidHeader) {
+            exchange.reject(400);
+            return;
+        }
+        new Forwarding(exchange, forward, group, authority, headers).begin();
+    }
+
+    private void begin() {
+        exchange.onFinish = this::releaseTarget;
+        exchange.timeoutStatus =
+                () -> outbound != null && !requestEnded && !outbound.writeQueueFull() ? 408 : 504;
+        request.handler(this::sendBody)
+                .endHandler(
+                        _ -> {
+                            requestEnded = true;
+                            sendEnd();
+                        });
+        if (request.version() != HttpVersion.HTTP_1_0
+                && "100-continue".equalsIgnoreCase(request.getHeader("expect"))) {
+            request.headers().remove("expect");
+            response.writeContinue();
+        }
+        attempt(503);
+    }
+
+    /** Responds with the given status if no target is left to try. */
+    private void attempt(int status) {
+        releaseTarget();
+        Upstream chosen =
+                ++attempts > MAX_ATTEMPTS
+                        ? null
+                        : group.pick(
+                                unreachable,
+                                Stickiness.targetToken(group, request.headers()),
+                                request.remoteAddress().hostAddress());
+        if (chosen == null) {
+            exchange.respond(status);
+            return;
+        }
+        target = chosen;
+        chosen.acquire(exchange);
+        String uri =
+                request.uri().startsWith("/")
+                        ? request.uri()
+                        : request.path() + (request.query() == null ? "" : "?" + request.query());
+        chosen.request(request.method(), uri)
+                .onComplete(
+                        opened -> send(chosen, opened),
+                        failure -> {
+                            if (!exchange.isFinished()) {
+                                unreachable.add(chosen);
+                                attempt(failure instanceof ConnectTimeoutException ? 504 : 502);
+                            }
+                        });
+    }
+
+    private void send(Upstream chosen, HttpClientRequest opened) {
+        opened.exceptionHandler(Sockets::logFailure);
+        if (exchange.isFinished()) {
+            opened.reset(HTTP2_CANCEL);
+            return;
+        }
+        outbound = opened;
+        headSent = false;
+        boolean pooled = chosen.markUsed(opened.connection());
+        if (!pooled) {
+            opened.connection().exceptionHandler(Sockets::logFailure);
+        }
+        opened.authority(authority).headers().addAll(headers);
+        opened.response()
+                .onComplete(
+                        answer -> relay(chosen, answer),
+                        _ -> {
+                            if (opened.equals(outbound)) {
+                                retryOrFail(pooled);
+                            }
+                        });
+        if (webSocket) {
+            headSent = true;
+            opened.putHeader("Connection", "Upgrade").putHeader("Upgrade", "websocket").connect();
+        } else if (chosen.http2() && request.method().equals(HttpMethod.POST)) {
+            // In a streaming call the target may be the first to send a message.
+            headSent = true;
+            opened.putHeader("te", "trailers")
+                    .setChunked(!headers.contains("content-length"))
+                    .writeHead();
+        }
+        if (requestEnded) {
+            sendEnd();
+        } else {
+            request.resume();
+        }
+    }
+
+    private void retryOrFail(boolean pooled) {
+        if (pooled && !bodySent && (!headSent || IDEMPOTENT.contains(request.method().name()))) {
+            if (!requestEnded) {
+                request.pause();
+            }
+            attempt(502);
+        } else {
+            exchange.respond(502);
+        }
+    }
+
+    private void sendBody(Buffer data) {
+        HttpClientRequest to = outbound;
+        if (to == null) {
+            return;
+        }
+        if (!headSent && !headers.contains("content-length")) {
+            to.setChunked(true);
+        }
+        headSent = true;
+        bodySent = true;
+        exchange.touch();
+        to.write(data);
+        if (to.equals(outbound) && to.writeQueueFull()) {
+            request.pause();
+            to.drainHandler(_ -> request.resume());
+        }
+    }
+
+    private void sendEnd() {
+        if (outbound != null) {
+            headSent = true;
+            exchange.touch();
+            outbound.end();
+        }
+    }
+
+    private void relay(Upstream chosen, HttpClientResponse answer) {
+        answer.exceptionHandler(_ -> fail());
+        int status = answer.statusCode();
+        if (exchange.isFinished() || (status < 200 && !(webSocket && status == 101))) {
+            fail();
+            return;
+        }
+        exchange.touch();
+        try {
+            ForwardedHeaders.copy(answer.headers(), response.headers());
+        } catch (IllegalArgumentException invalidHeader) {
+            fail();
+            return;
+        }
+        response.setStatusCode(status);
+        Stickiness.setCookies(forward, group, chosen, request.headers(), response.headers());
+        if (status == 101) {
+            upgrade(chosen, answer.netSocket());
+            return;
+        }
+        // A gRPC status among the headers must arrive in the frame that ends the stream.
+        boolean streamed =
+                !response.headers().contains("content-length")
+                        && status != 204
+                        && status != 304
+                        && !request.method().equals(HttpMethod.HEAD)
+                        && !(chosen.http2() && answer.headers().contains("grpc-status"));
+        if (streamed && request.version() == HttpVersion.HTTP_1_0) {
+            exchange.closeAfterResponse();
+        }
+        exchange.completeHead();
+        if (streamed) {
+            response.setChunked(true).writeHead();
+        }
+        answer.handler(data -> relayBody(answer, data)).endHandler(_ -> relayEnd(answer));
+    }
+
+    private void relayBody(HttpClientResponse answer, Buffer data) {
+        if (!exchange.isFinished()) {
+            exchange.touch();
+            response.write(data);
+            if (!exchange.isFinished() && response.writeQueueFull()) {
+                answer.pause();
+                response.drainHandler(_ -> answer.resume());
+            }
+        }
+    }
+
+    private void relayEnd(HttpClientResponse answer) {
+        responseEnded = true;
+        if (!exchange.isFinished()) {
+            if (!answer.trailers().isEmpty()) {
+                answer.trailers().forEach((name, value) -> response.putTrailer(name, value));
+            }
+            exchange.end(null);
+        }
+    }
+
+    private void fail() {
+        if (!exchange.isFinished()) {
+            if (!response.headWritten()) {
+                response.headers().clear();
+            }
+            exchange.respond(502);
+        }
+    }
+
+    private void upgrade(Upstream chosen, NetSocket targetSocket) {
+        HttpFrontend frontend = exchange.frontend;
+        outbound = null;
+        response.putHeader("Connection", "Upgrade").putHeader("Upgrade", "websocket");
+        var tunnel = new Tunnel(frontend.balancer, () -> frontend.settings().idleMillis(), false);
+        tunnel.use(chosen);
+        tunnel.attach(targetSocket);
+        frontend.balancer.timed.remove(exchange.client);
+        exchange.finish();
+        request.toNetSocket().onComplete(tunnel::attach, _ -> tunnel.abort());
+    }
+
+    /** A request that is incomplete in either direction takes its HTTP/1 connection with it. */
+    private void releaseTarget() {
+        HttpClientRequest unfinished = requestEnded && responseEnded ? null : outbound;
+        outbound = null;
+        if (unfinished != null
+                && unfinished.version() != HttpVersion.HTTP_2
+                && unfinished.connection() instanceof ConnectionBase connection) {
+            Sockets.abort(connection.channel());
+        }
+        if (unfinished != null) {
+            unfinished.reset(HTTP2_CANCEL);
+        }
+        if (target != null) {
+            target.release(exchange);
+            target = null;
+        }
+    }
+}

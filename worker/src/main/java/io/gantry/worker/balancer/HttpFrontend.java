@@ -1,0 +1,182 @@
+package io.gantry.worker.balancer;
+
+import io.gantry.common.traffic.BalancerConfig.Listener;
+import io.gantry.common.traffic.BalancerConfig.Protocol;
+import io.gantry.common.traffic.ListenerRule;
+import io.gantry.worker.balancer.core.Attributes;
+import io.gantry.worker.balancer.core.HttpSettings;
+import io.gantry.worker.balancer.core.Redirects;
+import io.gantry.worker.balancer.core.RequestHead;
+import io.gantry.worker.balancer.core.RequestValidator;
+import io.gantry.worker.balancer.core.RuleMatcher;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.vertx.core.Future;
+import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.HostAndPort;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** An HTTP or HTTPS listener: admits connections, validates requests and applies the rules. */
+final class HttpFrontend implements Frontend {
+    private static final int MAX_REQUEST_LINE_BYTES = 16 * 1024;
+    private static final int MAX_HEADER_BYTES = 64 * 1024;
+    private static final int MAX_STREAMS = 128;
+
+    final Balancer balancer;
+    final int port;
+    final String scheme;
+    private final Map<HttpConnection, ClientConnection> clients = new HashMap<>();
+    private final @Nullable ListenerTls tls;
+    private final HttpServer server;
+    private RuleMatcher rules;
+    private HttpSettings settings;
+
+    HttpFrontend(Balancer balancer, Listener listener, Attributes attributes) {
+        this.balancer = balancer;
+        port = listener.port();
+        rules = new RuleMatcher(listener.rules());
+        settings = HttpSettings.of(attributes, new Attributes(listener.attributes()));
+        tls =
+                listener.protocol() == Protocol.HTTPS
+                        ? new ListenerTls(listener, alpn(attributes))
+                        : null;
+        scheme = tls == null ? "http" : "https";
+        HttpServerOptions options =
+                new HttpServerOptions()
+                        .setHttp2ClearTextEnabled(false)
+                        .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
+                        .setMaxHeaderSize(MAX_HEADER_BYTES)
+                        .setMaxChunkSize(64 * 1024)
+                        .setPerFrameWebSocketCompressionSupported(false)
+                        .setPerMessageWebSocketCompressionSupported(false)
+                        .setInitialSettings(
+                                new Http2Settings()
+                                        .setMaxConcurrentStreams(MAX_STREAMS)
+                                        .setMaxHeaderListSize(MAX_HEADER_BYTES));
+        if (tls != null) {
+            tls.install(options);
+        }
+        server = balancer.environment.host().createHttpServer(options);
+    }
+
+    private static List<String> alpn(Attributes attributes) {
+        return attributes.flag("routing.http2.enabled", true)
+                ? List.of("h2", "http/1.1")
+                : List.of("http/1.1");
+    }
+
+    @Override
+    public Future<?> listen(String address, int localPort) {
+        return server.connectionHandler(this::accept)
+                .requestHandler(this::handle)
+                .invalidRequestHandler(this::handle)
+                .exceptionHandler(Sockets::logFailure)
+                .listen(localPort, address);
+    }
+
+    @Override
+    public void update(Listener listener, Attributes attributes) {
+        rules = new RuleMatcher(listener.rules());
+        settings = HttpSettings.of(attributes, new Attributes(listener.attributes()));
+        if (tls != null) {
+            tls.update(listener, alpn(attributes));
+        }
+    }
+
+    @Override
+    public Future<?> close() {
+        List.copyOf(clients.values())
+                .forEach(client -> List.copyOf(client.exchanges).forEach(Exchange::abort));
+        return server.close();
+    }
+
+    HttpSettings settings() {
+        return settings;
+    }
+
+    private void accept(HttpConnection connection) {
+        connection.exceptionHandler(Sockets::logFailure);
+        if (!balancer.admits("tcp", connection.remoteAddress().hostAddress(), port)) {
+            connection.close();
+            return;
+        }
+        var client = new ClientConnection(this, connection);
+        clients.put(connection, client);
+        balancer.timed.add(client);
+        // The channel's own future, since the connection's handler is lost in an upgrade.
+        ((ConnectionBase) connection)
+                .channel()
+                .closeFuture()
+                .addListener(
+                        _ -> {
+                            client.ignoreFurtherRequests();
+                            clients.remove(connection);
+                            balancer.timed.remove(client);
+                        });
+    }
+
+    private void handle(HttpServerRequest request) {
+        ClientConnection client = clients.get(request.connection());
+        if (client == null || client.isClosing()) {
+            return;
+        }
+        var exchange = new Exchange(this, client, request);
+        if (request.decoderResult().isFailure()) {
+            exchange.reject(
+                    request.decoderResult().cause() instanceof TooLongHttpLineException
+                            ? 414
+                            : 400);
+        } else {
+            exchange.start(() -> route(exchange, request));
+        }
+    }
+
+    private void route(Exchange exchange, HttpServerRequest request) {
+        HostAndPort authority = ForwardedHeaders.authority(request);
+        if (authority == null) {
+            exchange.reject(400);
+            return;
+        }
+        var head =
+                new RequestHead(
+                        request.method().name(),
+                        authority.host(),
+                        Objects.requireNonNullElse(request.path(), ""),
+                        Objects.requireNonNullElse(request.query(), ""),
+                        request.remoteAddress().hostAddress(),
+                        request.headers()::getAll);
+        int rejection =
+                RequestValidator.validate(
+                        head, request.uri(), request.version() == HttpVersion.HTTP_1_1);
+        if (rejection != RequestValidator.VALID) {
+            exchange.reject(rejection);
+            return;
+        }
+        ListenerRule rule = rules.match(head);
+        if (rule != null && rule.forward() != null) {
+            Forwarding.start(exchange, rule.forward(), authority);
+        } else if (rule != null && rule.redirect() != null) {
+            request.response()
+                    .putHeader("location", Redirects.location(rule.redirect(), scheme, port, head));
+            exchange.respond(rule.redirect().status());
+        } else if (rule != null && rule.fixedResponse() != null) {
+            ListenerRule.FixedResponse fixed = rule.fixedResponse();
+            exchange.respond(
+                    fixed.status(),
+                    Objects.requireNonNullElse(fixed.contentType(), "text/plain")
+                            + "; charset=utf-8",
+                    fixed.body());
+        } else {
+            exchange.respond(503);
+        }
+    }
+}

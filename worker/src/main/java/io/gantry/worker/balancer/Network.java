@@ -1,0 +1,62 @@
+package io.gantry.worker.balancer;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.NetSocket;
+import java.util.function.Function;
+
+/** Opens sockets in one network namespace, and runs their events on the balancer's event loop. */
+final class Network {
+    static final int CONNECT_TIMEOUT_MILLIS = 10_000;
+
+    private final ContextInternal context;
+    private final NetClient client;
+
+    Network(ContextInternal context) {
+        this.context = context;
+        // As in AWS, the certificates of targets are not validated.
+        client =
+                call(
+                        vertx ->
+                                vertx.createNetClient(
+                                        new NetClientOptions()
+                                                .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
+                                                .setTrustAll(true)
+                                                .setHostnameVerificationAlgorithm("")));
+    }
+
+    /** Runs an action of this namespace's Vert.x; only on the balancer's event loop. */
+    <T> T call(Function<Vertx, T> action) {
+        ContextInternal previous = context.beginDispatch();
+        try {
+            return action.apply(context.owner());
+        } finally {
+            context.endDispatch(previous);
+        }
+    }
+
+    /** Connects, writes the preface if there is one, and then starts TLS if asked to. */
+    Future<NetSocket> connect(String address, int port, byte[] preface, boolean tls) {
+        return call(_ -> client.connect(port, address))
+                .compose(
+                        socket -> {
+                            if (preface.length == 0 && !tls) {
+                                return Future.succeededFuture(socket);
+                            }
+                            Future<Void> written = socket.write(Buffer.buffer(preface));
+                            return tls
+                                    ? written.compose(_ -> socket.upgradeToSsl())
+                                            .map(socket)
+                                            .onFailure(_ -> socket.close())
+                                    : Future.succeededFuture(socket);
+                        });
+    }
+
+    Future<Void> close() {
+        return client.close();
+    }
+}

@@ -1,0 +1,218 @@
+package io.gantry.worker.balancer;
+
+import io.gantry.common.traffic.BalancerConfig.Protocol;
+import io.gantry.common.traffic.TargetGroupConfig;
+import io.gantry.common.traffic.TargetGroupConfig.Target;
+import io.gantry.common.traffic.TargetReport;
+import io.gantry.worker.balancer.core.Attributes;
+import io.gantry.worker.balancer.core.CheckResult;
+import io.gantry.worker.balancer.core.StickyCookie;
+import io.gantry.worker.balancer.core.TargetChoice;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the targets of one group, schedules their health checks and picks among them. */
+final class TargetGroup {
+    /** Lets requests finish that began just before a target with no deregistration delay left. */
+    private static final long REMOVAL_GRACE_MILLIS = 2_000;
+
+    final String token;
+    private final Balancer balancer;
+    private final Map<String, Upstream> targets = new LinkedHashMap<>();
+    private final Map<Upstream, Long> checkTimers = new HashMap<>();
+    private TargetGroupConfig config;
+    private Attributes attributes;
+    private TargetChoice choice;
+    private List<Upstream> eligible = List.of();
+    private long turn;
+
+    TargetGroup(Balancer balancer, TargetGroupConfig config) {
+        this.balancer = balancer;
+        this.config = config;
+        token = StickyCookie.token(config.arn());
+        attributes = new Attributes(config.attributes());
+        choice = TargetChoice.of(attributes);
+    }
+
+    void update(TargetGroupConfig wanted) {
+        boolean checkChanged = !wanted.healthCheck().equals(config.healthCheck());
+        config = wanted;
+        attributes = new Attributes(wanted.attributes());
+        choice = TargetChoice.of(attributes);
+        var leaving = new HashMap<>(targets);
+        for (Target target : wanted.targets()) {
+            Upstream known = leaving.remove(target.key());
+            Upstream upstream =
+                    known != null
+                            ? known
+                            : new Upstream(
+                                    target, wanted, target.inVpc() ? balancer.vpc : balancer.host);
+            targets.put(target.key(), upstream);
+            boolean wasHealthy = upstream.healthy();
+            upstream.target = target;
+            startSlowly(upstream, wasHealthy);
+            if (target.draining()) {
+                stopChecks(upstream);
+            } else if (checkChanged || !checkTimers.containsKey(upstream)) {
+                stopChecks(upstream);
+                scheduleCheck(upstream, 1);
+            }
+        }
+        for (Upstream upstream : leaving.values()) {
+            remove(upstream);
+            if (isHttp()
+                    || attributes.flag(
+                            "deregistration_delay.connection_termination.enabled", false)) {
+                balancer.after(REMOVAL_GRACE_MILLIS, _ -> upstream.abortTraffic());
+            }
+        }
+        eligible = choice.eligible(List.copyOf(targets.values()));
+    }
+
+    /** Stops the checks; traffic under way continues. */
+    void close() {
+        List.copyOf(targets.values()).forEach(this::remove);
+        eligible = List.of();
+    }
+
+    private void remove(Upstream upstream) {
+        targets.remove(upstream.target.key());
+        stopChecks(upstream);
+        upstream.remove();
+    }
+
+    /**
+     * Picks a target that has not been tried, by the client's token or address if the group is
+     * sticky.
+     */
+    @Nullable Upstream pick(
+            List<Upstream> tried, @Nullable String stickyToken, String clientAddress) {
+        List<Upstream> options =
+                tried.isEmpty()
+                        ? eligible
+                        : eligible.stream().filter(each -> !tried.contains(each)).toList();
+        if (stickyToken != null) {
+            for (Upstream each : options) {
+                if (each.token().equals(stickyToken)) {
+                    return each;
+                }
+            }
+        }
+        if (stickiness().equals("source_ip")) {
+            return TargetChoice.bySource(options, clientAddress);
+        }
+        // A retry takes no turn, or a target that refuses would be first for every request.
+        long position = tried.isEmpty() ? turn++ : ThreadLocalRandom.current().nextInt();
+        return choice.pick(options, position, Balancer.nowMillis(), ThreadLocalRandom.current());
+    }
+
+    /** The type of stickiness; empty for none. */
+    String stickiness() {
+        return attributes.flag("stickiness.enabled", false)
+                ? attributes.text("stickiness.type", isHttp() ? "lb_cookie" : "source_ip")
+                : "";
+    }
+
+    Attributes attributes() {
+        return attributes;
+    }
+
+    TargetGroupConfig config() {
+        return config;
+    }
+
+    boolean proxyProtocol() {
+        return attributes.flag("proxy_protocol_v2.enabled", false);
+    }
+
+    Stream<TargetReport> reports() {
+        return targets.values().stream()
+                .mapMulti(
+                        (upstream, reports) -> {
+                            CheckResult verdict = upstream.health.verdict();
+                            if (verdict != null) {
+                                reports.accept(
+                                        new TargetReport(
+                                                upstream.target.key(),
+                                                verdict.passed(),
+                                                verdict.reason(),
+                                                verdict.description()));
+                            }
+                        });
+    }
+
+    private boolean isHttp() {
+        return config.protocol() == Protocol.HTTP || config.protocol() == Protocol.HTTPS;
+    }
+
+    private void scheduleCheck(Upstream upstream, long delayMillis) {
+        checkTimers.put(
+                upstream,
+                balancer.after(
+                        delayMillis,
+                        timer -> {
+                            long started = Balancer.nowMillis();
+                            HealthProbe.run(balancer, this, upstream)
+                                    .onSuccess(
+                                            result -> {
+                                                if (timer.equals(checkTimers.get(upstream))) {
+                                                    scheduleCheck(
+                                                            upstream,
+                                                            started
+                                                                    + 1000L
+                                                                            * config.healthCheck()
+                                                                                    .intervalSeconds()
+                                                                    - Balancer.nowMillis());
+                                                    onCheck(upstream, result);
+                                                }
+                                            });
+                        }));
+    }
+
+    private void stopChecks(Upstream upstream) {
+        Long timer = checkTimers.remove(upstream);
+        if (timer != null) {
+            balancer.environment.host().cancelTimer(timer);
+        }
+    }
+
+    private void onCheck(Upstream upstream, CheckResult result) {
+        boolean wasHealthy = upstream.healthy();
+        CheckResult before = upstream.health.verdict();
+        upstream.health = upstream.health.after(result, config.healthCheck());
+        if (Objects.equals(before, upstream.health.verdict())) {
+            return;
+        }
+        startSlowly(upstream, wasHealthy);
+        eligible = choice.eligible(List.copyOf(targets.values()));
+        if (wasHealthy
+                && !eligible.contains(upstream)
+                && !isHttp()
+                && attributes.flag(
+                        "target_health_state.unhealthy.connection_termination.enabled", true)) {
+            upstream.abortTraffic();
+        }
+        balancer.report();
+    }
+
+    /** A target that turns healthy enters slow start only beside one that takes a full share. */
+    private void startSlowly(Upstream upstream, boolean wasHealthy) {
+        if (!wasHealthy && upstream.healthy() && choice.slowStartMillis() > 0) {
+            long now = Balancer.nowMillis();
+            boolean slowly =
+                    eligible.stream()
+                            .anyMatch(
+                                    other ->
+                                            !other.equals(upstream)
+                                                    && other.healthy()
+                                                    && choice.weight(other, now) >= 1);
+            upstream.slowStartSinceMillis = slowly ? now : 0;
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.gantry.worker.balancer;
+
+import io.gantry.common.traffic.BalancerConfig.Listener;
+import io.gantry.common.traffic.BalancerConfig.Protocol;
+import io.gantry.common.traffic.ListenerRule.Forward;
+import io.gantry.worker.balancer.core.Attributes;
+import io.gantry.worker.balancer.core.ProxyProtocol;
+import io.vertx.core.Future;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A TCP or TLS listener: relays each connection to one target. */
+final class TcpFrontend implements Frontend {
+    private static final int MAX_ATTEMPTS = 3;
+
+    private final Balancer balancer;
+    private final @Nullable ListenerTls tls;
+    private final NetServer server;
+    private Listener listener;
+
+    TcpFrontend(Balancer balancer, Listener listener) {
+        this.balancer = balancer;
+        this.listener = listener;
+        tls =
+                listener.protocol() == Protocol.TLS
+                        ? new ListenerTls(listener, alpn(listener))
+                        : null;
+        var options = new NetServerOptions();
+        if (tls != null) {
+            tls.install(options);
+        }
+        server = balancer.environment.host().createNetServer(options);
+    }
+
+    private static List<String> alpn(Listener listener) {
+        return switch (listener.alpn().isEmpty() ? "None" : listener.alpn().getFirst()) {
+            case "HTTP1Only" -> List.of("http/1.1", "http/1.0");
+            case "HTTP2Only" -> List.of("h2");
+            case "HTTP2Optional" -> List.of("http/1.1", "http/1.0", "h2");
+            case "HTTP2Preferred" -> List.of("h2", "http/1.1", "http/1.0");
+            default -> List.of();
+        };
+    }
+
+    @Override
+    public Future<?> listen(String address, int port) {
+        return server.connectHandler(this::accept)
+                .exceptionHandler(Sockets::logFailure)
+                .listen(port, address);
+    }
+
+    @Override
+    public void update(Listener wanted, Attributes balancerAttributes) {
+        listener = wanted;
+        if (tls != null) {
+            tls.update(wanted, alpn(wanted));
+        }
+    }
+
+    @Override
+    public Future<?> close() {
+        return server.close();
+    }
+
+    private void accept(NetSocket client) {
+        Forward forward = listener.rules().getLast().forward();
+        TargetGroup group = forward == null ? null : balancer.group(forward, null);
+        if (group == null
+                || !balancer.admits("tcp", client.remoteAddress().hostAddress(), listener.port())) {
+            client.close();
+            return;
+        }
+        long idleMillis =
+                new Attributes(listener.attributes()).millis("tcp.idle_timeout.seconds", 350);
+        var tunnel =
+                new Tunnel(
+                        balancer,
+                        () -> idleMillis,
+                        tls == null && group.config().protocol() != Protocol.TLS);
+        tunnel.attach(client);
+        SocketAddress source = client.remoteAddress();
+        byte[] preface =
+                group.proxyProtocol()
+                        ? ProxyProtocol.relayed(
+                                false,
+                                source.hostAddress(),
+                                source.port(),
+                                client.localAddress().hostAddress(),
+                                listener.port())
+                        : new byte[0];
+        connect(tunnel, group, source.hostAddress(), preface, new ArrayList<>());
+    }
+
+    private void connect(
+            Tunnel tunnel,
+            TargetGroup group,
+            String clientAddress,
+            byte[] preface,
+            List<Upstream> tried) {
+        Upstream target =
+                tunnel.isFinished() || tried.size() == MAX_ATTEMPTS
+                        ? null
+                        : group.pick(tried, null, clientAddress);
+        if (target == null) {
+            tunnel.abort();
+            return;
+        }
+        tried.add(target);
+        tunnel.use(target);
+        target.network
+                .connect(
+                        target.target.address(),
+                        target.target.port(),
+                        preface,
+                        group.config().protocol() == Protocol.TLS)
+                .onComplete(
+                        tunnel::attach, _ -> connect(tunnel, group, clientAddress, preface, tried));
+    }
+}

@@ -1,0 +1,108 @@
+package io.gantry.worker.balancer.core;
+
+import com.google.re2j.Pattern;
+import io.gantry.common.traffic.ListenerRule;
+import io.gantry.common.traffic.ListenerRule.Condition;
+import io.gantry.common.traffic.ListenerRule.Field;
+import io.gantry.common.traffic.ListenerRule.Match;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the first rule of a listener whose conditions a request meets. */
+public final class RuleMatcher {
+    private record Compiled(ListenerRule rule, Predicate<RequestHead> applies) {}
+
+    private final List<Compiled> rules;
+
+    public RuleMatcher(List<ListenerRule> rules) {
+        this.rules =
+                rules.stream()
+                        .map(
+                                rule ->
+                                        new Compiled(
+                                                rule,
+                                                rule.conditions().stream()
+                                                        .map(RuleMatcher::compile)
+                                                        .reduce(Predicate::and)
+                                                        .orElse(_ -> true)))
+                        .toList();
+    }
+
+    public @Nullable ListenerRule match(RequestHead sent) {
+        var request =
+                new RequestHead(
+                        sent.method(),
+                        sent.host(),
+                        Uris.normalizePath(sent.path()),
+                        sent.query(),
+                        sent.sourceAddress(),
+                        sent.headers());
+        for (Compiled each : rules) {
+            if (each.applies().test(request)) {
+                return each.rule();
+            }
+        }
+        return null;
+    }
+
+    private static Predicate<RequestHead> compile(Condition condition) {
+        return condition.values().stream()
+                .map(match -> compile(condition.field(), match))
+                .reduce(Predicate::or)
+                .orElse(_ -> false);
+    }
+
+    private static Predicate<RequestHead> compile(Field field, Match match) {
+        Predicate<String> value = pattern(match, field != Field.PATH);
+        return switch (field) {
+            case HOST -> request -> value.test(request.host());
+            case PATH -> request -> value.test(request.path());
+            case METHOD -> request -> match.value().equals(request.method());
+            case HEADER -> {
+                String name = Objects.requireNonNull(match.key());
+                yield request -> request.headers().apply(name).stream().anyMatch(value);
+            }
+            case QUERY -> request -> hasParameter(request.query(), match.key(), value);
+            case SOURCE_IP -> inBlock(match.value());
+        };
+    }
+
+    private static Predicate<String> pattern(Match match, boolean ignoreCase) {
+        if (!match.regex()) {
+            return text -> Wildcard.matches(match.value(), text, ignoreCase);
+        }
+        Pattern pattern = Pattern.compile(match.value(), ignoreCase ? Pattern.CASE_INSENSITIVE : 0);
+        return text -> pattern.matcher(text).find();
+    }
+
+    private static boolean hasParameter(
+            String query, @Nullable String key, Predicate<String> value) {
+        if (query.isEmpty()) {
+            return false;
+        }
+        for (String parameter : query.split("&", -1)) {
+            String[] parts = parameter.split("=", 2);
+            if ((key == null || Wildcard.matches(key, Uris.decode(parts[0], _ -> true), true))
+                    && value.test(parts.length == 2 ? Uris.decode(parts[1], _ -> true) : "")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Predicate<RequestHead> inBlock(String cidr) {
+        String[] parts = cidr.split("/", 2);
+        byte[] network = InetAddress.ofLiteral(parts[0]).getAddress();
+        int hostBits = network.length * 8 - Integer.parseInt(parts[1]);
+        BigInteger prefix = new BigInteger(1, network).shiftRight(hostBits);
+        return request -> {
+            byte[] source = InetAddress.ofLiteral(request.sourceAddress()).getAddress();
+            return source.length == network.length
+                    && new BigInteger(1, source).shiftRight(hostBits).equals(prefix);
+        };
+    }
+}
