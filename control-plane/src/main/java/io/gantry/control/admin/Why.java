@@ -90,6 +90,10 @@ public record Why(Replica replica) implements OperatorCall {
         if (!task.alive()) {
             return page(lines, null, null);
         }
+        String targets = WhyRollout.targets(task);
+        if (targets != null) {
+            lines.add(targets);
+        }
         lines.add(
                 "Were it placed now, this is how the workers would stand; they may have been"
                         + " different when it was.");

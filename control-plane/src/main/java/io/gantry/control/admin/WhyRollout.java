@@ -10,11 +10,13 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.Staging;
 import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.TaskTargets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Explains what a service's rollout waits for, and which of its tasks have failed. */
@@ -48,8 +50,30 @@ final class WhyRollout {
                 lane ->
                         Obstacles.all(state, lane)
                                 .forEach(each -> lines.add(service.message(each))));
+        lines.addAll(targets(state, service));
         lines.addAll(failures(state, service));
         return lines;
+    }
+
+    private static List<String> targets(ClusterState state, Service service) {
+        return state.aliveOf(service.key())
+                .flatMap(task -> Stream.ofNullable(targets(task)))
+                .limit(MAX_CAUSES)
+                .toList();
+    }
+
+    /** Null unless the task has a target that is not healthy. */
+    static @Nullable String targets(Task task) {
+        TaskTargets targets = task.targets();
+        if (targets == null || targets.state() == TaskTargets.State.HEALTHY) {
+            return null;
+        }
+        return "Task "
+                + task.id()
+                + " "
+                + (targets.state() == TaskTargets.State.DRAINING
+                        ? "stops when its targets' deregistration delay is over."
+                        : targets.describe());
     }
 
     private static List<String> stage(ClusterState state, Service service) {
@@ -117,7 +141,9 @@ final class WhyRollout {
         if ("EssentialContainerExited".equals(task.stopCode())) {
             return TaskHealth.describeExit(task);
         }
-        return "TaskFailedToStart".equals(task.stopCode()) || task.health() == Task.Health.UNHEALTHY
+        return "TaskFailedToStart".equals(task.stopCode())
+                        || task.health() == Task.Health.UNHEALTHY
+                        || String.valueOf(task.stoppedReason()).startsWith("Task failed ELB")
                 ? task.stoppedReason()
                 : null;
     }

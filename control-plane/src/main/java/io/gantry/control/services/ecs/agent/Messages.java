@@ -60,7 +60,7 @@ final class Messages {
         Names names = names(states.own());
         List<TaskIdentifier> tasks =
                 states.alive()
-                        .filter(Task::wanted)
+                        .filter(task -> !task.mustStop())
                         .map(
                                 task ->
                                         new TaskIdentifier(

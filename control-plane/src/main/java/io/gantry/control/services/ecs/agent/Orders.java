@@ -43,7 +43,7 @@ final class Orders {
             if (task == null || !task.alive()) {
                 toldToRun.remove(id);
                 toldToStop.remove(id);
-            } else if (!task.wanted()) {
+            } else if (task.mustStop()) {
                 if (toldToStop.add(id)) {
                     news.add(task);
                 }

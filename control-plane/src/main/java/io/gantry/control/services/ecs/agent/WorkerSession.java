@@ -410,7 +410,7 @@ final class WorkerSession {
     private boolean shouldRun(WorkerStates states, String arn) {
         TaskId id = taskId(arn);
         Task task = id == null ? null : states.find(id);
-        return task != null && task.worker().equals(worker) && task.alive() && task.wanted();
+        return task != null && task.worker().equals(worker) && task.alive() && !task.mustStop();
     }
 
     private void reconcile(GantryInventoryMessage inventory) {

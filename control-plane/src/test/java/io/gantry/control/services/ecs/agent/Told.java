@@ -2,11 +2,16 @@ package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.check.Check;
+import io.gantry.common.model.TaskId;
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.aws.auth.RoleKeys;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What agents are told of tasks, for tests of where it comes from. */
@@ -22,6 +27,16 @@ public final class Told {
         return new Payloads(realm)
                 .run(task, LogDefaults.of(state, realm, row), state.imageDigests(task))
                 .withCredentials(named(roles.application()), named(roles.execution()));
+    }
+
+    /** The desired statuses that a new session would send to an agent. */
+    public static Map<TaskId, String> orders(State state, WorkerId worker) {
+        WorkerStates states = WorkerStates.of(state, worker);
+        var orders = new Orders();
+        orders.touchAll(states.alive().toList());
+        var told = new TreeMap<TaskId, String>();
+        orders.next(states).forEach(task -> told.put(task.id(), task.desired().name()));
+        return told;
     }
 
     private static AcsTask.@Nullable RoleCredentials named(

@@ -291,7 +291,7 @@ class ServicesTest {
 
     @Test
     void whatIsNotActedOnIsRefusedByName() {
-        refused("'loadBalancers'", r -> r.loadBalancers(l -> l.targetGroupArn("x")));
+
         refused("'serviceRegistries'", r -> r.serviceRegistries(s -> s.registryArn("x")));
         refused(
                 "'serviceConnectConfiguration'",
@@ -312,9 +312,9 @@ class ServicesTest {
         refused(
                 "Invalid expression in 'placementConstraints': Expected a subject",
                 r -> r.placementConstraints(p -> p.type("memberOf").expression("x")));
-        assertThatThrownBy(() -> update(r -> r.loadBalancers(l -> l.targetGroupArn("x"))))
+        assertThatThrownBy(() -> update(r -> r.serviceRegistries(s -> s.registryArn("x"))))
                 .isInstanceOf(InvalidParameterException.class)
-                .hasMessageContaining("'loadBalancers'");
+                .hasMessageContaining("'serviceRegistries'");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.time.VirtualTime;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.Json;
+import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,7 +65,9 @@ final class Story {
         }
     }
 
-    private Story() {}
+    private Story() {
+        BalancerRows.create(office::submit, DefaultVpc.id(office.log.state()));
+    }
 
     static List<Chapter> chapters() {
         return CHAPTERS;

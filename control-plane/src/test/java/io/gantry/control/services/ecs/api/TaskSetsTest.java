@@ -292,7 +292,9 @@ class TaskSetsTest {
 
     @Test
     void whatIsWrongOrNotActedOnIsRefusedByName() {
-        invalid("'loadBalancers'", () -> create(r -> r.loadBalancers(l -> l.targetGroupArn("x"))));
+        invalid(
+                "'loadBalancers.loadBalancerName'",
+                () -> create(r -> r.loadBalancers(l -> l.loadBalancerName("x"))));
         invalid(
                 "'serviceRegistries'",
                 () -> create(r -> r.serviceRegistries(s -> s.registryArn("x"))));

@@ -1,24 +1,20 @@
 package io.gantry.control.services.ecs.api.instance;
 
-import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.api.InstanceSource;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.state.EcsTables;
+import io.gantry.control.services.ecs.core.state.HostAddress;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Instant;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.ec2.model.InstanceState;
 import software.amazon.awssdk.services.ec2.model.Tag;
 
 /** Shows the registered container instances as EC2 instances. */
 public final class Ec2Instances implements InstanceSource {
-    /** The attribute with the address at which clients reach a container instance's host ports. */
-    private static final String ADDRESS_ATTRIBUTE = "gantry.private-ip";
-
     private static final InstanceState RUNNING =
             InstanceState.builder().code(16).name("running").build();
     private static final InstanceState STOPPED =
@@ -37,7 +33,7 @@ public final class Ec2Instances implements InstanceSource {
         return Instance.builder()
                 .instanceId(worker.instanceId())
                 .state(worker.lost() ? STOPPED : RUNNING)
-                .privateIpAddress(address(attributes))
+                .privateIpAddress(HostAddress.of(worker))
                 .placement(
                         placement ->
                                 placement.availabilityZone(attributes.get(Capacity.ZONE_ATTRIBUTE)))
@@ -50,11 +46,5 @@ public final class Ec2Instances implements InstanceSource {
                                 .map(tag -> Tag.builder().key(tag.key()).value(tag.value()).build())
                                 .toList())
                 .build();
-    }
-
-    private static @Nullable String address(Map<String, String> attributes) {
-        String tunnel = attributes.get(VpcNetwork.TUNNEL_ATTRIBUTE);
-        return attributes.getOrDefault(
-                ADDRESS_ATTRIBUTE, tunnel == null ? null : tunnel.replaceFirst(":[0-9]+$", ""));
     }
 }

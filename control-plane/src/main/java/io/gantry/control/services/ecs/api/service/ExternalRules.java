@@ -182,6 +182,7 @@ final class ExternalRules {
                 .platformVersion(null)
                 .platformFamily(null)
                 .networkConfiguration((NetworkConfiguration) null)
+                .loadBalancers(LoadBalancerRules.stored(List.of()))
                 .deploymentConfiguration(
                         d ->
                                 d.maximumPercent(configuration.maximumPercent())

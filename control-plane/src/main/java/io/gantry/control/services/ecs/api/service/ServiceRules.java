@@ -32,6 +32,7 @@ final class ServiceRules {
                     "clientToken",
                     "launchType",
                     "networkConfiguration",
+                    "loadBalancers",
                     "capacityProviderStrategy",
                     "platformVersion",
                     "deploymentConfiguration",
@@ -50,6 +51,7 @@ final class ServiceRules {
                     "cluster",
                     "service",
                     "networkConfiguration",
+                    "loadBalancers",
                     "capacityProviderStrategy",
                     "platformVersion",
                     "desiredCount",
@@ -146,6 +148,7 @@ final class ServiceRules {
                                 DaemonRules.standard(request), request.deploymentConfiguration()))
                 .placementConstraints(List.copyOf(request.placementConstraints()))
                 .placementStrategy(List.copyOf(request.placementStrategy()))
+                .loadBalancers(LoadBalancerRules.stored(request.loadBalancers()))
                 .healthCheckGracePeriodSeconds(request.healthCheckGracePeriodSeconds())
                 .schedulingStrategy(
                         DaemonRules.isDaemon(request)
@@ -173,6 +176,9 @@ final class ServiceRules {
                                 DeploymentRules.merged(
                                         before.deploymentConfiguration(),
                                         request.deploymentConfiguration()));
+        if (request.hasLoadBalancers()) {
+            builder.loadBalancers(LoadBalancerRules.stored(request.loadBalancers()));
+        }
         if (request.hasPlacementConstraints()) {
             builder.placementConstraints(request.placementConstraints());
         }

@@ -42,7 +42,7 @@ final class ServiceView {
                         .serviceArn(names.service(service.key()))
                         .serviceName(service.key().name())
                         .clusterArn(names.cluster(service.key().cluster()))
-                        .loadBalancers(List.of())
+                        .loadBalancers(new ArrayList<>(service.spec().loadBalancers()))
                         .serviceRegistries(List.of())
                         // Only if this is told, Terraform (provider 6) follows deployments.
                         .deploymentController(service.external() ? EXTERNAL : ECS)

@@ -89,6 +89,9 @@ public final class Services {
                 row == null
                         ? ExternalRules.bare(ServiceRules.spec(request, null, names.root()))
                         : spec(state, request, cluster, row);
+        if (row != null) {
+            LoadBalancerRules.validate(state, spec, row.definition());
+        }
         DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
         quorum.accept(
                 new ServiceCommand.CreateService(
@@ -193,6 +196,10 @@ public final class Services {
                         || !wanted.equals(running)
                         || Revisions.differ(service.spec(), spec)
                         || Boolean.TRUE.equals(request.forceNewDeployment());
+        // A service whose target group is gone can still be scaled in.
+        if (row != null && (deploys || request.deploymentConfiguration() != null)) {
+            LoadBalancerRules.validate(state, spec, row.definition());
+        }
         return new ServiceCommand.UpdateService(
                 key,
                 service.version(),

@@ -24,6 +24,7 @@ final class TaskSetRules {
                     "taskDefinition",
                     "launchType",
                     "networkConfiguration",
+                    "loadBalancers",
                     "capacityProviderStrategy",
                     "platformVersion",
                     "scale",

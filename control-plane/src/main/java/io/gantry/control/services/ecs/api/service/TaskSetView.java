@@ -8,6 +8,7 @@ import io.gantry.control.services.ecs.core.capacity.Platform;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.TaskSet;
+import java.util.ArrayList;
 import java.util.List;
 import software.amazon.awssdk.services.ecs.model.StabilityStatus;
 
@@ -31,7 +32,7 @@ final class TaskSetView {
                 .createdAt(Views.time(deployment.createdAtMillis()))
                 .updatedAt(Views.time(deployment.updatedAtMillis()))
                 .platformVersion(Platform.of(launchType(set), set.spec().platformVersion()))
-                .loadBalancers(List.of())
+                .loadBalancers(new ArrayList<>(set.spec().loadBalancers()))
                 .serviceRegistries(List.of())
                 .stabilityStatus(
                         set.steady() ? StabilityStatus.STEADY_STATE : StabilityStatus.STABILIZING)

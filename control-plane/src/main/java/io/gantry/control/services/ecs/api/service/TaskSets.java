@@ -85,8 +85,10 @@ public final class TaskSets {
                                         request.networkConfiguration(),
                                         row.definition(),
                                         capacity.choice()))
+                        .loadBalancers(LoadBalancerRules.stored(request.loadBalancers()))
                         .scale(TaskSetRules.scale(request.scale()))
                         .build();
+        LoadBalancerRules.validate(state, spec, row.definition());
         Reply reply =
                 quorum.accept(
                         new ServiceCommand.CreateTaskSet(

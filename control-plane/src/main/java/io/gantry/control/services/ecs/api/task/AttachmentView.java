@@ -35,7 +35,7 @@ final class AttachmentView {
     private static String status(Task task) {
         return switch (LastStatus.of(task)) {
             case PROVISIONING -> "PRECREATED";
-            case PENDING, RUNNING -> "ATTACHED";
+            case PENDING, ACTIVATING, RUNNING, DEACTIVATING -> "ATTACHED";
             case DEPROVISIONING -> "DETACHING";
             case STOPPED -> "DELETED";
         };

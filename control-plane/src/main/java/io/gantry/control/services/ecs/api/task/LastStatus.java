@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.api.task;
 
 import io.gantry.control.services.ecs.core.state.Job;
 import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.TaskTargets;
 
 /**
  * The {@code lastStatus} of a task, derived from its stored status and its containers.
@@ -13,7 +14,9 @@ import io.gantry.control.services.ecs.core.state.Task;
 enum LastStatus {
     PROVISIONING,
     PENDING,
+    ACTIVATING,
     RUNNING,
+    DEACTIVATING,
     DEPROVISIONING,
     STOPPED;
 
@@ -28,8 +31,11 @@ enum LastStatus {
         if (awsvpc && allContainersAre(task, Task.Status.STOPPED)) {
             return DEPROVISIONING;
         }
+        if (task.hasTargets(TaskTargets.State.DRAINING)) {
+            return DEACTIVATING;
+        }
         if (task.last() == Task.Status.RUNNING) {
-            return RUNNING;
+            return task.hasTargets(TaskTargets.State.INITIAL) ? ACTIVATING : RUNNING;
         }
         boolean unreported =
                 task.times().pullStartedAt() == 0 && allContainersAre(task, Task.Status.PENDING);

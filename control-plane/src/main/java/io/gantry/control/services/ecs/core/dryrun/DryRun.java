@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.dryrun;
 
 import io.gantry.common.model.IdSource;
+import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Outcome;
 import io.gantry.control.kernel.state.Reply;
@@ -19,6 +20,8 @@ import io.gantry.control.services.ecs.core.state.Task.Health;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
+import io.gantry.control.services.elb.core.TargetRow;
+import io.gantry.control.services.elb.core.Targets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -105,7 +108,7 @@ public final class DryRun {
             boolean planned = plan(before);
             boolean obeyed = obey();
             before = state;
-            quiet = planned || obeyed ? 0 : quiet + 1;
+            quiet = planned || obeyed || isDraining() ? 0 : quiet + 1;
             nowMillis += ROUND_MILLIS;
             apply(new Command.Tick());
         }
@@ -168,14 +171,40 @@ public final class DryRun {
         for (ServiceKey key : services) {
             state.aliveOf(key)
                     .filter(task -> isConnected(task))
-                    .filter(task -> !task.wanted() || task.last() == Status.PENDING)
+                    .filter(task -> task.mustStop() || task.last() == Status.PENDING)
                     .map(DryRun::obeyed)
                     .forEach(seen::add);
         }
         if (!seen.isEmpty()) {
             apply(new TaskCommand.ObserveTasks(seen));
         }
-        return !seen.isEmpty();
+        return passTargetChecks() || !seen.isEmpty();
+    }
+
+    private boolean isDraining() {
+        return services.stream()
+                .flatMap(state::aliveOf)
+                .anyMatch(task -> !task.wanted() && !task.mustStop());
+    }
+
+    /** Whether any new target was there to become healthy. */
+    private boolean passTargetChecks() {
+        var reports = new ArrayList<TargetReport>();
+        for (ServiceKey key : services) {
+            state.aliveOf(key)
+                    .filter(task -> task.targets() != null)
+                    .flatMap(task -> Targets.ofOwner(state.state(), task.id().toString()))
+                    .filter(target -> target.health() == TargetRow.Health.INITIAL)
+                    .forEach(
+                            target ->
+                                    reports.add(
+                                            new TargetReport(
+                                                    target.registrationKey(), true, null, null)));
+        }
+        if (!reports.isEmpty()) {
+            apply(new Targets.ReportHealth(reports));
+        }
+        return !reports.isEmpty();
     }
 
     private boolean isConnected(Task task) {

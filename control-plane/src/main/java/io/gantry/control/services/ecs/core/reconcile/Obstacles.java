@@ -80,6 +80,7 @@ public final class Obstacles {
         if (isRollingOut(census) || census.missing() > 0) {
             waitingFor(
                             census.stopping().stream()
+                                    .filter(Task::mustStop)
                                     .filter(task -> now - task.times().stoppingAt() >= slowMillis),
                             "to stop")
                     .forEach(found::add);

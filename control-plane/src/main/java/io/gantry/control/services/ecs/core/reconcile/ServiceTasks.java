@@ -8,6 +8,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Health;
 import io.gantry.control.services.ecs.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.state.TaskTargets;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -272,7 +273,9 @@ public record ServiceTasks(
 
     /** Whether its health checks say that it does not work. */
     public static boolean isUnhealthy(Task task) {
-        return task.last() == Status.RUNNING && task.health() == Health.UNHEALTHY;
+        return task.last() == Status.RUNNING
+                && (task.health() == Health.UNHEALTHY
+                        || task.hasTargets(TaskTargets.State.UNHEALTHY));
     }
 
     /** Whether the scheduler has to leave a task alone; failed health checks end any protection. */

@@ -267,7 +267,8 @@ public record Job(
                         null,
                         null,
                         null,
-                        false);
+                        false,
+                        null);
         var task = new Task(id, origin, ask.tags(), begin, 1);
         if (end == null) {
             return task;

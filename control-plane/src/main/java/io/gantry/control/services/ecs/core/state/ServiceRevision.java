@@ -2,8 +2,12 @@ package io.gantry.control.services.ecs.core.state;
 
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 
 /**
  * What a service was configured to be when one of its deployments began. A rollback goes back to
@@ -11,6 +15,8 @@ import java.util.TreeMap;
  *
  * @param spec the service's configuration at that time
  * @param imageDigests as in {@link Deployment}
+ * @param targetGroups for each load balancer, the group that its tasks register in; null if none
+ *     has an alternate group
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-revision.html">Service
  *     revisions</a>
@@ -20,7 +26,8 @@ public record ServiceRevision(
         TaskDefinitionKey taskDefinition,
         software.amazon.awssdk.services.ecs.model.Service spec,
         long createdAtMillis,
-        Map<String, String> imageDigests) {
+        Map<String, String> imageDigests,
+        @Nullable List<String> targetGroups) {
 
     /**
      * The name of a revision.
@@ -48,6 +55,22 @@ public record ServiceRevision(
     public ServiceRevision pinned(Map<String, String> digests) {
         return digests.equals(imageDigests)
                 ? this
-                : new ServiceRevision(key, taskDefinition, spec, createdAtMillis, digests);
+                : new ServiceRevision(
+                        key, taskDefinition, spec, createdAtMillis, digests, targetGroups);
+    }
+
+    /** Its load balancers, each with the target group that its tasks register in. */
+    public List<LoadBalancer> balancers() {
+        List<String> groups = targetGroups;
+        List<LoadBalancer> configured = spec.loadBalancers();
+        return groups == null
+                ? configured
+                : IntStream.range(0, groups.size())
+                        .mapToObj(
+                                i ->
+                                        configured.get(i).toBuilder()
+                                                .targetGroupArn(groups.get(i))
+                                                .build())
+                        .toList();
     }
 }

@@ -40,7 +40,8 @@ public record Task(
                         null,
                         null,
                         null,
-                        false);
+                        false,
+                        null);
         return new Task(id, origin, tags, begin, 1);
     }
 
@@ -230,6 +231,26 @@ public record Task(
     /** Whether it should run. */
     public boolean wanted() {
         return desired() == Status.RUNNING;
+    }
+
+    /** Whether its agent must stop it: it should not run, and its targets have drained. */
+    public boolean mustStop() {
+        return !wanted() && !hasTargets(TaskTargets.State.DRAINING);
+    }
+
+    /** Null unless it is, or should be, registered with a load balancer. */
+    public @Nullable TaskTargets targets() {
+        return progress.targets();
+    }
+
+    /** Whether the worst of its targets is in a state. */
+    public boolean hasTargets(TaskTargets.State state) {
+        TaskTargets targets = targets();
+        return targets != null && targets.state() == state;
+    }
+
+    public Task withTargets(@Nullable TaskTargets next) {
+        return Objects.equals(next, targets()) ? this : with(progress.withTargets(next));
     }
 
     /** Health of the whole, as ECS defines it from the essential containers; never UNCHECKED. */

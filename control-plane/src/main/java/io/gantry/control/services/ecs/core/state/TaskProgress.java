@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param protectedUntil until then its service's scheduler leaves it alone, in milliseconds since
  *     the epoch; null for never, as nearly all tasks are
  * @param lost whether its worker is lost; what runs in its place is not to run beside it
+ * @param targets null unless it is, or should be, registered with a load balancer
  */
 public record TaskProgress(
         Status last,
@@ -21,7 +22,8 @@ public record TaskProgress(
         @Nullable String stopCode,
         @Nullable String stoppedReason,
         @Nullable Long protectedUntil,
-        boolean lost) {
+        boolean lost,
+        @Nullable TaskTargets targets) {
     public TaskProgress {
         containers = List.copyOf(containers);
     }
@@ -36,7 +38,8 @@ public record TaskProgress(
                 first ? code : stopCode,
                 first ? reason : stoppedReason,
                 protectedUntil,
-                lost);
+                lost,
+                targets);
     }
 
     TaskProgress observed(Status status, List<Container> seen, TaskTimes seenTimes) {
@@ -48,16 +51,38 @@ public record TaskProgress(
                 stopCode,
                 stoppedReason,
                 protectedUntil,
-                lost);
+                lost,
+                targets);
     }
 
     TaskProgress protectedUntil(@Nullable Long millis) {
         return new TaskProgress(
-                last, desired, containers, times, stopCode, stoppedReason, millis, lost);
+                last, desired, containers, times, stopCode, stoppedReason, millis, lost, targets);
     }
 
     TaskProgress lost(boolean now) {
         return new TaskProgress(
-                last, desired, containers, times, stopCode, stoppedReason, protectedUntil, now);
+                last,
+                desired,
+                containers,
+                times,
+                stopCode,
+                stoppedReason,
+                protectedUntil,
+                now,
+                targets);
+    }
+
+    TaskProgress withTargets(@Nullable TaskTargets next) {
+        return new TaskProgress(
+                last,
+                desired,
+                containers,
+                times,
+                stopCode,
+                stoppedReason,
+                protectedUntil,
+                lost,
+                next);
     }
 }

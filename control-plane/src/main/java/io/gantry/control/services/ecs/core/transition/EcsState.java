@@ -34,6 +34,7 @@ public final class EcsState {
                 .reply("protected", EcsReply.Protected.class)
                 .reply("taskset", EcsReply.TaskSetMade.class)
                 .onRestore(EcsState::endSessions)
+                .onCommit(TargetEdits::onCommit)
                 .onCommit(FargatePoolSync::run)
                 .deduplicate(
                         EcsCommand.class,

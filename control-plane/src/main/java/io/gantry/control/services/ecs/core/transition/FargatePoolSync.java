@@ -152,8 +152,7 @@ final class FargatePoolSync {
             edit.drains().look(id);
         }
         if (proxy.interruptAtMillis() > known.interruptAtMillis()) {
-            edit.tx.schedule(
-                    proxy.interruptAtMillis(), EcsDeadline.INTERRUPT_WORKER, id.toString());
+            edit.interruptions().schedule(id, proxy.interruptAtMillis());
         }
         if (proxy.status() == Worker.Status.INACTIVE) {
             edit.workers().giveUpTasks(id);

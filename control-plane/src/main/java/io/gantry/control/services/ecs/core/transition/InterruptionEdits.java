@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
@@ -12,6 +13,9 @@ import io.gantry.control.services.ecs.core.state.Worker;
 final class InterruptionEdits {
     private static final String CODE = "SpotInterruption";
     private static final String REASON = "Your Spot Task was interrupted.";
+
+    /** So long before an interruption, the tasks that are left start to drain their targets. */
+    private static final long DRAIN_MILLIS = 30_000;
 
     private final Transaction edit;
 
@@ -31,9 +35,19 @@ final class InterruptionEdits {
             edit.managed().claimed(worker);
             edit.workerRows().put(worker.id(), worker.interrupted(at));
             edit.workers().moved(worker);
-            edit.due(interrupt.noticeMillis(), EcsDeadline.INTERRUPT_WORKER, interrupt.worker());
+            schedule(worker.id(), at);
         }
         return Transaction.done();
+    }
+
+    void schedule(WorkerId id, long atMillis) {
+        edit.tx.schedule(atMillis, EcsDeadline.INTERRUPT_WORKER, id.toString());
+        if (edit.tx.level() >= 2 && atMillis > edit.nowMillis) {
+            edit.tx.schedule(
+                    Math.max(edit.nowMillis, atMillis - DRAIN_MILLIS),
+                    EcsDeadline.INTERRUPT_WORKER,
+                    id.toString());
+        }
     }
 
     /** Nothing happens if the machine was made ACTIVE again, or is to be interrupted later. */
@@ -41,12 +55,18 @@ final class InterruptionEdits {
         Worker worker = edit.workerRows().get(id);
         if (worker == null
                 || worker.interruptAtMillis() == 0
-                || worker.interruptAtMillis() > edit.nowMillis) {
+                || worker.interruptAtMillis() - DRAIN_MILLIS > edit.nowMillis) {
             return;
         }
-        edit.before
-                .aliveOn(id)
-                .map(Task::id)
-                .forEach(task -> edit.tasks().stop(edit.task(task), CODE, REASON));
+        boolean over = worker.interruptAtMillis() <= edit.nowMillis;
+        for (TaskId task : edit.before.aliveOn(id).map(Task::id).toList()) {
+            if (over || edit.task(task).targets() != null) {
+                edit.tasks().stop(edit.task(task), CODE, REASON);
+            }
+            Task stopping = edit.task(task);
+            if (over && stopping.targets() != null) {
+                edit.tasks().change(stopping, edit.targets().remove(stopping));
+            }
+        }
     }
 }

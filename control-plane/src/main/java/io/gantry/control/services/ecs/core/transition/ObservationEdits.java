@@ -54,6 +54,7 @@ final class ObservationEdits {
             return;
         }
         edit.tasks().change(before, after);
+        after = edit.task(after.id());
         new ImagePins(edit).learn(after, seen.containers());
         if (after.service() != null && after.last() != before.last()) {
             edit.services().taskMoved(after);

@@ -14,6 +14,7 @@ import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
 import io.gantry.control.services.ecs.core.reconcile.SourceRevision;
 import io.gantry.control.services.ecs.core.reconcile.StartBudget;
 import io.gantry.control.services.ecs.core.reconcile.StopBudget;
+import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
 import io.gantry.control.services.ecs.core.schedule.Claims;
 import io.gantry.control.services.ecs.core.schedule.Preference;
 import io.gantry.control.services.ecs.core.state.Cluster;
@@ -23,6 +24,7 @@ import io.gantry.control.services.ecs.core.state.Rate;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.TaskTargets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -62,7 +64,14 @@ final class PlanEdits {
     private void replace(Task task, ServiceTasks census) {
         if (census.failing(task)) {
             failures.unhealthy(edit.service(census.service().key()), task);
-            stop(task, "Task failed container health checks");
+            TaskTargets target = TaskHealth.unhealthyTarget(task);
+            stop(
+                    task,
+                    target == null
+                            ? "Task failed container health checks"
+                            : "Task failed ELB health checks in (target-group "
+                                    + target.groupArn()
+                                    + ")");
         } else {
             stop(task);
         }

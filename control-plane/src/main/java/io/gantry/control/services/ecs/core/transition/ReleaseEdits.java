@@ -27,6 +27,7 @@ final class ReleaseEdits {
     private static final long KEPT_MILLIS = 90L * 24 * 60 * 60 * 1000;
 
     private final Transaction edit;
+    private final ServiceEventWriter diary;
     private final RollbackEdits rollbacks;
     private final StageEdits stages;
 
@@ -35,6 +36,7 @@ final class ReleaseEdits {
 
     ReleaseEdits(Transaction edit, ServiceEventWriter diary) {
         this.edit = edit;
+        this.diary = diary;
         this.rollbacks = new RollbackEdits(edit, diary, this);
         this.stages = new StageEdits(edit, diary, this, rollbacks);
     }
@@ -58,6 +60,13 @@ final class ReleaseEdits {
     Service begin(Service service) {
         Deployment first = service.primary();
         var revision = new ServiceRevision.Key(service.key(), first.number());
+
+        Service free = end(service, Status.STOPPED, "Superseded by a newer service deployment.");
+        List<Long> sources =
+                service.deployments().stream().skip(1).map(Deployment::number).toList();
+        ServiceDeployment.Key key = ServiceDeployment.Key.of(revision);
+        Staging staging = stages.begin(free);
+        var traffic = new TrafficEdits(edit);
         edit.revisionRows()
                 .put(
                         revision,
@@ -66,20 +75,21 @@ final class ReleaseEdits {
                                 first.taskDefinition(),
                                 service.spec(),
                                 edit.nowMillis,
-                                Map.of()));
-        Service free = end(service, Status.STOPPED, "Superseded by a newer service deployment.");
-        List<Long> sources =
-                service.deployments().stream().skip(1).map(Deployment::number).toList();
-        ServiceDeployment.Key key = ServiceDeployment.Key.of(revision);
-        Staging staging = stages.begin(free);
-        put(
+                                Map.of(),
+                                traffic.chooseGroups(service, staging)));
+        var row =
                 ServiceDeployment.pending(
                         key,
                         first.number(),
                         sources,
                         configuration(service),
                         staging,
-                        edit.nowMillis));
+                        edit.nowMillis);
+        put(row);
+        String error = traffic.shift(row);
+        if (error != null) {
+            free = diary.with(free, error);
+        }
         return free.with(free.course().begun(key.id(), staging != null));
     }
 
@@ -98,7 +108,8 @@ final class ReleaseEdits {
                                     deployment.taskDefinition(),
                                     spec,
                                     deployment.createdAtMillis(),
-                                    deployment.imageDigests()));
+                                    deployment.imageDigests(),
+                                    null));
         }
     }
 
@@ -142,6 +153,9 @@ final class ReleaseEdits {
     Service completed(Service service) {
         ServiceDeployment row = ongoing(service);
         boolean back = row != null && row.rollingBack();
+        if (back && !service.course().staged()) {
+            new TrafficEdits(edit).restore(service);
+        }
         Service ended =
                 end(
                         service,

@@ -9,6 +9,7 @@ import io.gantry.control.services.ecs.core.command.ServiceCommand.DeleteService;
 import io.gantry.control.services.ecs.core.command.ServiceCommand.UpdateService;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
 import io.gantry.control.services.ecs.core.reconcile.SourceRevision;
+import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
@@ -57,6 +58,10 @@ final class ServiceEdits {
 
     ReleaseEdits releases() {
         return releases;
+    }
+
+    ServiceEventWriter events() {
+        return diary;
     }
 
     PlanEdits plans() {
@@ -277,7 +282,7 @@ final class ServiceEdits {
         if (after.last() == Status.RUNNING) {
             failures.running(service, after);
             lookAgain(service.key(), ServiceTasks.UNCHECKED_HEALTHY_MILLIS);
-            if (after.checked() && service.graceMillis() > 0) {
+            if (TaskHealth.isChecked(after) && service.graceMillis() > 0) {
                 lookAgain(service.key(), service.graceMillis());
             }
         } else if (after.last() == Status.STOPPED

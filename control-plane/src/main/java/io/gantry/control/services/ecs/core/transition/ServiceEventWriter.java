@@ -12,6 +12,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Service.Event;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.TaskTargets;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -45,7 +46,7 @@ final class ServiceEventWriter {
         }
         stopped.stream()
                 .filter(census::failing)
-                .map(task -> "(task " + task.id() + ") failed container health checks.")
+                .map(ServiceEventWriter::unhealthy)
                 .forEach(sentence -> write(key, sentence));
         if (!stopped.isEmpty()) {
             List<TaskId> ids = stopped.stream().map(Task::id).toList();
@@ -54,6 +55,13 @@ final class ServiceEventWriter {
         if (complaint != null) {
             complain(key, complaint);
         }
+    }
+
+    private static String unhealthy(Task task) {
+        TaskTargets target = TaskHealth.unhealthyTarget(task);
+        return target == null
+                ? "(task " + task.id() + ") failed container health checks."
+                : target.describe();
     }
 
     private boolean isEmulated(Task task) {
@@ -126,7 +134,7 @@ final class ServiceEventWriter {
                         .formatted(service.key().name(), set.id()));
     }
 
-    private void complain(ServiceKey key, String sentence) {
+    void complain(ServiceKey key, String sentence) {
         if (!edit.service(key).hasSaid(sentence, edit.nowMillis)) {
             write(key, sentence);
         }

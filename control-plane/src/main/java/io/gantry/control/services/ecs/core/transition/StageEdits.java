@@ -94,7 +94,18 @@ final class StageEdits {
             return tripped(service, row, staging);
         }
         long now = edit.nowMillis;
-        Step step = Stages.next(row, staging, fleet(service, row), Traffic.HEADLESS, now);
+        var traffic = new TrafficEdits(edit);
+        String error = traffic.shift(row);
+        if (error != null && !staging.back() && staging.stage() != Staging.Stage.CLEAN_UP) {
+            return failed(service, row, error);
+        }
+        Step step =
+                Stages.next(
+                        row,
+                        staging,
+                        fleet(service, row),
+                        traffic.shifts(row) ? Traffic.BALANCED : Traffic.HEADLESS,
+                        now);
         return switch (step) {
             case Step.Stay() -> service;
             case Step.Go(var next) -> {
@@ -153,6 +164,9 @@ final class StageEdits {
                 .map(Staging.Hook::expiresAtMillis)
                 .forEach(at -> lookAt(service, at));
         lookAt(service, Stages.wakesAt(row, staging));
+        if (staging.phase() == Staging.Phase.WORK && new TrafficEdits(edit).shifts(row)) {
+            lookAt(service, staging.sinceMillis() + Traffic.SETTLE_MILLIS);
+        }
     }
 
     private void lookAt(Service service, long atMillis) {

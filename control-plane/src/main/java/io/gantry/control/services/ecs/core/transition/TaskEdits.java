@@ -308,7 +308,7 @@ final class TaskEdits {
     private void replace(Task before, Task after) {
         boolean stops = before.alive() && !after.alive();
         Task next = stops ? edit.protections().ended(after) : after;
-        store(before, next.counted(), edit.worker(after.worker()));
+        store(before, edit.targets().reconcile(next).counted(), edit.worker(after.worker()));
         if (stops) {
             removeFromOwners(before);
             addToOwners(after);
@@ -333,6 +333,7 @@ final class TaskEdits {
     private static boolean concernsAgent(Task before, Task after) {
         return before.alive() != after.alive()
                 || before.wanted() != after.wanted()
+                || before.mustStop() != after.mustStop()
                 || before.lost() != after.lost();
     }
 

@@ -28,7 +28,7 @@ final class TaskFailures {
         if (countsCrashes()) {
             // Reaching RUNNING cancels failures to start, but not crashes: the task may be the
             // next.
-            boolean resets = !task.checked() && breaker(service).resets();
+            boolean resets = !TaskHealth.isChecked(task) && breaker(service).resets();
             change(
                     service,
                     task,
@@ -36,7 +36,7 @@ final class TaskFailures {
             return;
         }
         change(service, task, Deployment::succeeding);
-        if (!task.checked()) {
+        if (!TaskHealth.isChecked(task)) {
             proved(edit.service(service.key()), task);
         }
     }
@@ -111,6 +111,8 @@ final class TaskFailures {
 
     /** Whether a report has made a task pass its health checks. */
     static boolean provesHealthy(Task before, Task after) {
-        return after.checked() && TaskHealth.isPassing(after) && !TaskHealth.isPassing(before);
+        return TaskHealth.isChecked(after)
+                && TaskHealth.isPassing(after)
+                && !TaskHealth.isPassing(before);
     }
 }

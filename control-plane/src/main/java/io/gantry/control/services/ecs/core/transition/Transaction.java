@@ -57,6 +57,7 @@ final class Transaction implements Tx.Participant {
     private final TreeSet<WorkerId> touchedWorkers = new TreeSet<>();
     private final TreeMap<TaskId, WorkerId> touchedTasks = new TreeMap<>();
     private final TreeSet<TaskId> touchedJobs = new TreeSet<>();
+    private final TargetEvents targetEvents = new TargetEvents();
     private final ServiceEdits services;
     private final JobEdits jobs;
     private @Nullable DeadlineEdits deadlines;
@@ -219,6 +220,10 @@ final class Transaction implements Tx.Participant {
         return new TaskEdits(this);
     }
 
+    TargetEdits targets() {
+        return new TargetEdits(this, targetEvents);
+    }
+
     ObservationEdits observations() {
         return new ObservationEdits(this);
     }
@@ -318,6 +323,7 @@ final class Transaction implements Tx.Participant {
     /** Settles the services that were touched and announces the dirty keys. */
     @Override
     public void beforeCommit() {
+        targetEvents.flush(services.events());
         touchedServices.forEach(this::settle);
         var dirty =
                 new DirtyKeys(

@@ -1,0 +1,19 @@
+package io.gantry.control.services.ecs.core.state;
+
+import io.gantry.common.model.VpcNetwork;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the address at which clients reach a container instance's host ports. */
+public final class HostAddress {
+    public static final String ATTRIBUTE = "gantry.private-ip";
+
+    private HostAddress() {}
+
+    /** The attribute's value, or else the address of the instance's tunnel. */
+    public static @Nullable String of(Worker worker) {
+        String tunnel = worker.attributes().get(VpcNetwork.TUNNEL_ATTRIBUTE);
+        return worker.attributes()
+                .getOrDefault(
+                        ATTRIBUTE, tunnel == null ? null : tunnel.replaceFirst(":[0-9]+$", ""));
+    }
+}

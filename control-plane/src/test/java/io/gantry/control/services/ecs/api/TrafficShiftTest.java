@@ -1,0 +1,136 @@
+package io.gantry.control.services.ecs.api;
+
+import static io.gantry.control.services.ecs.api.BalancerRows.BLUE;
+import static io.gantry.control.services.ecs.api.BalancerRows.GREEN;
+import static io.gantry.control.services.ecs.api.BalancerRows.PRODUCTION;
+import static io.gantry.control.services.ecs.api.BalancerRows.TEST;
+import static io.gantry.control.services.elb.core.TargetRow.Health.HEALTHY;
+import static io.gantry.control.services.elb.core.TargetRow.Health.INITIAL;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gantry.common.check.Check;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.elb.core.ForwardActions;
+import io.gantry.control.services.elb.core.TargetRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
+import software.amazon.awssdk.services.ecs.model.LoadBalancer;
+
+class TrafficShiftTest extends BalancedFixture {
+    private static LoadBalancer shifting(String rule) {
+        return balancer(BLUE).toBuilder()
+                .advancedConfiguration(
+                        a ->
+                                a.alternateTargetGroupArn(GREEN)
+                                        .productionListenerRule(rule)
+                                        .testListenerRule(TEST))
+                .build();
+    }
+
+    private void serveWith(Consumer<DeploymentConfiguration.Builder> strategy) {
+        serve(r -> r.loadBalancers(shifting(PRODUCTION)).deploymentConfiguration(strategy));
+        pass(200);
+        assertThat(service().deployments().getFirst().rolloutStateAsString())
+                .isEqualTo("COMPLETED");
+    }
+
+    private List<Integer> weights(String rule) {
+        Map<String, Integer> weights =
+                Check.present(ForwardActions.weights(office.log.state(), rule), rule);
+        return List.of(weights.getOrDefault(BLUE, 0), weights.getOrDefault(GREEN, 0));
+    }
+
+    /** The production weights in turn; a group with weight must always have its healthy targets. */
+    private List<List<Integer>> watch(int seconds) {
+        var seen = new ArrayList<List<Integer>>();
+        for (int second = 0; second < seconds; second++) {
+            List<Integer> now = weights(PRODUCTION);
+            if (seen.isEmpty() || !seen.getLast().equals(now)) {
+                seen.add(now);
+            }
+            for (int i = 0; i < 2; i++) {
+                String group = List.of(BLUE, GREEN).get(i);
+                if (now.get(i) > 0) {
+                    assertThat(targets(HEALTHY))
+                            .filteredOn(target -> target.groupArn().equals(group))
+                            .hasSize(2);
+                }
+            }
+            pass(1);
+            report(INITIAL, true);
+        }
+        return seen;
+    }
+
+    @Test
+    void blueGreenShiftsTestTrafficFirstAndAlternatesItsGroups() {
+        serveWith(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(1));
+        redeploy();
+        pass(30);
+        assertThat(targets(INITIAL)).extracting(TargetRow::groupArn).containsExactly(GREEN, GREEN);
+        assertThat(weights(TEST)).containsExactly(100, 0);
+
+        report(INITIAL, true);
+
+        assertThat(weights(TEST)).containsExactly(0, 100);
+        assertThat(watch(140)).containsExactly(List.of(100, 0), List.of(0, 100));
+        assertThat(targets()).extracting(TargetRow::groupArn).containsExactly(GREEN, GREEN);
+        redeploy();
+        assertThat(watch(140)).containsExactly(List.of(0, 100), List.of(100, 0));
+        assertThat(service().loadBalancers()).containsExactly(shifting(PRODUCTION));
+    }
+
+    @Test
+    void linearShiftsInSteps() {
+        serveWith(
+                d ->
+                        d.strategy("LINEAR")
+                                .linearConfiguration(
+                                        l -> l.stepPercent(37.5).stepBakeTimeInMinutes(1)));
+        redeploy();
+        assertThat(watch(200))
+                .containsExactly(
+                        List.of(100, 0), List.of(625, 375), List.of(25, 75), List.of(0, 100));
+    }
+
+    private void beginCanary() {
+        serveWith(
+                d ->
+                        d.strategy("CANARY")
+                                .canaryConfiguration(
+                                        c -> c.canaryPercent(10.0).canaryBakeTimeInMinutes(2)));
+        redeploy();
+        assertThat(watch(20)).containsExactly(List.of(100, 0), List.of(90, 10));
+    }
+
+    @Test
+    void aRollbackReturnsTheTrafficAtOnce() {
+        beginCanary();
+        String deployment = service().currentServiceDeployment();
+        ecs.stopServiceDeployment(r -> r.serviceDeploymentArn(deployment).stopType("ROLLBACK"));
+        office.submit(new Command.Tick());
+
+        assertThat(watch(80)).containsExactly(List.of(100, 0));
+        assertThat(weights(TEST)).containsExactly(100, 0);
+        assertThat(targets()).extracting(TargetRow::groupArn).containsExactly(BLUE, BLUE);
+    }
+
+    @Test
+    void aDeploymentThatSupersedesACanaryBeginsFromTheServingRevision() {
+        beginCanary();
+        redeploy();
+        assertThat(watch(300)).containsExactly(List.of(100, 0), List.of(90, 10), List.of(0, 100));
+    }
+
+    @Test
+    void anUnknownRuleIsRejected() {
+        assertThatThrownBy(() -> create(r -> r.loadBalancers(shifting(PRODUCTION + "0"))))
+                .hasMessageContaining("listener rule")
+                .hasMessageContaining("does not exist");
+    }
+}
