@@ -80,6 +80,9 @@ credentials-file: /etc/gantry/credentials
 #tunnel-port: 8703
 #public-range: 192.168.1.192/28
 
+# Free addresses of the LAN for load balancers, the same on all its workers; needs keepalived.
+#balancer-range: 192.168.1.224/28
+
 # What the worker runs, told on localhost; 0 for nowhere.
 #introspection-port: 51678
 

@@ -53,6 +53,7 @@ final class DownCommand implements Callable<Integer> {
         // Workers go first: they would report their tasks' end, and replacements would start.
         end(Kind.WORKER, supervisor, installation, progress);
         var leftovers = new Leftovers(installation);
+        leftovers.stopDataPlanes();
         int tasks = leftovers.stop();
         leftovers.stopGuards();
         String what =

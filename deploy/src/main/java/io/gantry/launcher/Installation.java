@@ -300,8 +300,9 @@ record Installation(
   tunnel-address: %s
   tunnel-port: %d
   public-range: %s
+  balancer-range: %s
   """
-                .formatted(Member.HOST, tunnelPort(worker), publicRange(worker));
+                .formatted(Member.HOST, tunnelPort(worker), publicRange(worker), balancerRange());
     }
 
     static int tunnelPort(Member worker) {
@@ -310,10 +311,19 @@ record Installation(
 
     /** Installations on other ports get ranges derived from their ports, so that none overlap. */
     private String publicRange(Member worker) {
-        int block = worker.port() / STEP;
         return port == DEFAULT_PORT
                 ? "127.77.%d.0/24".formatted(workerMembers().indexOf(worker) + 1)
-                : "127.%d.%d.0/24".formatted(100 + block / 256, block % 256);
+                : rangeOf(worker.port());
+    }
+
+    /** The first port is a node's, so no worker has this range for its tasks. */
+    private String balancerRange() {
+        return port == DEFAULT_PORT ? "127.77.0.0/24" : rangeOf(port);
+    }
+
+    private static String rangeOf(int port) {
+        int block = port / STEP;
+        return "127.%d.%d.0/24".formatted(100 + block / 256, block % 256);
     }
 
     /** The workers stand for machines in different zones. */

@@ -2,6 +2,7 @@ package io.gantry.launcher;
 
 import com.github.dockerjava.api.model.Container;
 import io.gantry.launcher.Installation.EngineKind;
+import io.gantry.worker.dataplane.DataPlaneProcess;
 import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.network.DataPlane;
 import java.io.IOException;
@@ -37,6 +38,19 @@ final class Leftovers {
     /** Ends them; tells how many there were. */
     int stop() {
         return installation.engine() == EngineKind.DOCKER ? removeContainers() : endProcesses();
+    }
+
+    /** Stops the processes that serve the workers' load balancers. */
+    void stopDataPlanes() {
+        for (Member worker : installation.workerMembers()) {
+            try {
+                new DataPlaneProcess(installation.layout().data(worker)).stop();
+            } catch (IOException | InterruptedException failure) {
+                throw new Failure(
+                        "Cannot stop the data plane of %s: %s".formatted(worker.name(), failure),
+                        failure);
+            }
+        }
     }
 
     /** Stops the workers' guard processes, once their tasks are gone. */

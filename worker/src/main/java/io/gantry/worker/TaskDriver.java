@@ -1,11 +1,11 @@
 package io.gantry.worker;
 
 import io.gantry.common.acs.AcsMessage.GantryInventoryMessage.KnownTask;
+import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.check.Check;
-import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.worker.core.Agent;
@@ -61,7 +61,7 @@ final class TaskDriver implements WorkerTasks {
     private Consumer<TaskReport> reports = _ -> {};
     private Consumer<String> unwell = _ -> {};
     private Consumer<GantryStreamMessage> streams = _ -> {};
-    private Consumer<List<VpcNetwork>> networks = _ -> {};
+    private Consumer<GantryNetworkMessage> networks = _ -> {};
     private final Queue<AgentEvent> posted = new ConcurrentLinkedQueue<>();
 
     /** What a full disk could not take yet. It goes before everything that happened later. */
@@ -115,7 +115,7 @@ final class TaskDriver implements WorkerTasks {
     }
 
     /** Where the desired state of VPCs goes; set before the first event. */
-    void sendNetworksTo(Consumer<List<VpcNetwork>> newNetworks) {
+    void sendNetworksTo(Consumer<GantryNetworkMessage> newNetworks) {
         networks = newNetworks;
     }
 
@@ -419,8 +419,8 @@ final class TaskDriver implements WorkerTasks {
     }
 
     @Override
-    public void updateNetworks(List<VpcNetwork> vpcs) {
-        networks.accept(vpcs);
+    public void updateNetworks(GantryNetworkMessage message) {
+        networks.accept(message);
     }
 
     @Override

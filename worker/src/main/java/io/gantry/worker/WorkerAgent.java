@@ -11,6 +11,7 @@ import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.AgentSettings;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer;
+import io.gantry.worker.dataplane.BalancerHost;
 import io.gantry.worker.docker.DockerRuntime;
 import io.gantry.worker.docker.DockerSettings;
 import io.gantry.worker.docker.UsualEngine;
@@ -97,6 +98,7 @@ public final class WorkerAgent implements AutoCloseable {
     private volatile @Nullable ContainerRuntime runtime;
     private @Nullable StreamService streams;
     private @Nullable VpcNetworks networks;
+    private @Nullable BalancerHost balancers;
 
     private WorkerAgent(WorkerConfig config, CaBundle authorities) {
         this.authorities = authorities;
@@ -221,7 +223,10 @@ public final class WorkerAgent implements AutoCloseable {
         streams = carrier;
         tasks.streamTo(carrier::begin);
         if (networks != null) {
-            tasks.sendNetworksTo(networks::update);
+            balancers =
+                    new BalancerHost(
+                            config.dataDirectory(), networks, tasks::report, tasks::isConnected);
+            tasks.sendNetworksTo(balancers::update);
         }
         logic.set(tasks);
         tasks.begin(adopt(containers));
@@ -363,6 +368,9 @@ public final class WorkerAgent implements AutoCloseable {
     public void close() {
         finishWork();
         loop.close();
+        if (balancers != null) {
+            balancers.close();
+        }
         if (networks != null) {
             networks.close();
         }

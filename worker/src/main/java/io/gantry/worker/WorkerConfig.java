@@ -107,6 +107,7 @@ public record WorkerConfig(
                     "TUNNEL_ADDRESS",
                     "TUNNEL_PORT",
                     "PUBLIC_RANGE",
+                    "BALANCER_RANGE",
                     "ENGINE_AUTH_TYPE",
                     "ENGINE_AUTH_DATA",
                     "IMAGE_PULL_INACTIVITY_TIMEOUT",

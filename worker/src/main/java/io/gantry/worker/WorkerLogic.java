@@ -1,7 +1,8 @@
 package io.gantry.worker;
 
+import io.gantry.common.acs.AcsMessage.GantryBalancerMessage;
+import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
-import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.worker.core.Agent;
@@ -84,8 +85,18 @@ public final class WorkerLogic {
         tasks.streamTo(streams);
     }
 
-    /** Where the desired state of VPCs goes; set before the worker begins. */
-    public void sendNetworksTo(Consumer<List<VpcNetwork>> networks) {
+    /** Reports the status of the balancer nodes. May be called from any thread. */
+    public void report(GantryBalancerMessage status) {
+        loop.run(() -> session.report(status));
+    }
+
+    /** Whether it has a session with the control plane. May be called from any thread. */
+    public boolean isConnected() {
+        return session.isConnected();
+    }
+
+    /** Where the desired state of VPCs and balancers goes; set before the worker begins. */
+    public void sendNetworksTo(Consumer<GantryNetworkMessage> networks) {
         tasks.sendNetworksTo(networks);
     }
 

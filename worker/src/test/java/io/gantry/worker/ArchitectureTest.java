@@ -68,7 +68,8 @@ final class ArchitectureTest {
                         "io.gantry.worker.balancer",
                         "io.gantry.worker.session..",
                         "io.gantry.worker.endpoints..",
-                        "io.gantry.worker.streams..")
+                        "io.gantry.worker.streams..",
+                        "io.gantry.worker.dataplane..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.vertx..")

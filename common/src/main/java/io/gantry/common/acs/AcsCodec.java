@@ -28,7 +28,8 @@ public final class AcsCodec {
                             AcsMessage.GantryStreamMessage.class,
                             AcsMessage.GantryHeartbeatMessage.class,
                             AcsMessage.GantryLeaseMessage.class,
-                            AcsMessage.GantryNetworkMessage.class));
+                            AcsMessage.GantryNetworkMessage.class,
+                            AcsMessage.GantryBalancerMessage.class));
 
     private AcsCodec() {}
 

@@ -3,6 +3,8 @@ package io.gantry.common.acs;
 import static java.util.Objects.requireNonNull;
 
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.traffic.BalancerNode;
+import io.gantry.common.traffic.NodeReport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -322,12 +324,26 @@ public sealed interface AcsMessage {
 
     /**
      * Gantry's extension, server to agent: the full desired state of all VPCs in which the worker
-     * has tasks. Only for workers with the attribute {@link VpcNetwork#MODE_ATTRIBUTE}; it is not
-     * acknowledged.
+     * has tasks or balancer nodes, and of those nodes. Only for workers with the attribute {@link
+     * VpcNetwork#MODE_ATTRIBUTE}; it is not acknowledged.
+     *
+     * @param sequence the number of the last command of the state that it was rendered from
      */
-    record GantryNetworkMessage(List<VpcNetwork> vpcs) implements AcsMessage {
+    record GantryNetworkMessage(List<VpcNetwork> vpcs, List<BalancerNode> balancers, long sequence)
+            implements AcsMessage {
         public GantryNetworkMessage {
             vpcs = List.copyOf(vpcs);
+            balancers = List.copyOf(balancers);
+        }
+    }
+
+    /**
+     * Gantry's extension, agent to server: the status of the worker's balancer nodes. Sent after
+     * each change and each {@link GantryNetworkMessage} with nodes; it is not acknowledged.
+     */
+    record GantryBalancerMessage(List<NodeReport> nodes) implements AcsMessage {
+        public GantryBalancerMessage {
+            nodes = List.copyOf(nodes);
         }
     }
 

@@ -17,6 +17,11 @@ public record BalancerConfig(
         Map<String, String> attributes,
         List<Listener> listeners,
         List<TargetGroupConfig> targetGroups) {
+    /** The same balancer when it accepts no connections. */
+    public BalancerConfig withoutListeners() {
+        return new BalancerConfig(arn, type, vpcId, attributes, List.of(), targetGroups);
+    }
+
     /** The layer at which a balancer works. */
     public enum Type {
         APPLICATION,

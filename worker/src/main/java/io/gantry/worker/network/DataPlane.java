@@ -2,6 +2,7 @@ package io.gantry.worker.network;
 
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
+import io.gantry.common.traffic.BalancerNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,9 @@ public final class DataPlane {
     private final NetworkNames names;
     private final Map<String, Router> routers = new HashMap<>();
     private final Map<String, VpcNetwork> applied = new HashMap<>();
+    private final Map<String, WiredNode> wired = new HashMap<>();
     private String appliedHostRules = "";
+    private String appliedListeners = "";
 
     DataPlane(Shell host, Tunnel tunnel, int mtu) {
         this.host = host;
@@ -35,6 +38,9 @@ public final class DataPlane {
     public static void remove(int tunnelPort) throws IOException {
         var plane = new DataPlane(Shell.HOST, new Tunnel("127.0.0.1", tunnelPort), 0);
         plane.reconcile(List.of(), new HostRules.Services(0, null));
+        if (Shell.find("nft") != null) {
+            Shell.HOST.succeeds(BalancerFronts.nftables(plane.names, List.of()), "nft", "-f", "-");
+        }
     }
 
     /**
@@ -155,6 +161,31 @@ public final class DataPlane {
             throw new IOException(vpc.id() + " has no router on this worker");
         }
         router.attach(eni, mac, namespace);
+    }
+
+    /** Gives a balancer node its namespace, unless it has one. */
+    WiredNode wire(BalancerNode node, VpcNetwork vpc, Interface eni) throws IOException {
+        WiredNode known = wired.get(node.id());
+        if (known == null) {
+            Path namespace = createNamespace(vpc, eni, NetworkNames.mac(eni.id()));
+            known =
+                    new WiredNode(
+                            node,
+                            namespace.toString(),
+                            BalancerFronts.device(host, node.address()));
+            wired.put(node.id(), known);
+        }
+        return new WiredNode(node, known.namespace(), known.device());
+    }
+
+    /** Forwards the listener ports of exactly these nodes. */
+    void forwardListeners(List<BalancerNode> nodes) throws IOException {
+        wired.keySet().retainAll(nodes.stream().map(BalancerNode::id).toList());
+        String rules = BalancerFronts.nftables(names, nodes);
+        if (!rules.equals(appliedListeners)) {
+            host.run(rules, "nft", "-f", "-");
+            appliedListeners = rules;
+        }
     }
 
     /** Creates and connects a namespace for the interface, unless it has one. */

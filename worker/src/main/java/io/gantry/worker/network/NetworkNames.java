@@ -22,7 +22,7 @@ record NetworkNames(int port) {
         return routerPrefix() + vpc.vni();
     }
 
-    /** For the process engine, which has no pause container. */
+    /** For balancer nodes and the process engine, which have no pause container. */
     String taskNamespace(VpcNetwork.Interface eni) {
         return namespacePrefix() + device(eni);
     }
@@ -30,6 +30,11 @@ record NetworkNames(int port) {
     /** The nftables table in the host. */
     String table() {
         return "gantry_" + port;
+    }
+
+    /** The nftables table with the listeners of balancers. */
+    String balancerTable() {
+        return table() + "_balancers";
     }
 
     /** The iptables chain in the host. */

@@ -9,9 +9,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tunnelAddress the address of this machine at which other workers reach it
  * @param publicRange the CIDR from which tasks get public addresses; null if they get none
+ * @param balancerRange the CIDR of the load balancers that this worker can host; null for none
  */
 public record NetworkSettings(
-        Mode mode, String tunnelAddress, int tunnelPort, @Nullable String publicRange) {
+        Mode mode,
+        String tunnelAddress,
+        int tunnelPort,
+        @Nullable String publicRange,
+        @Nullable String balancerRange) {
     private static final int DEFAULT_TUNNEL_PORT = 8703;
 
     /** How the worker runs tasks in network mode awsvpc. */
@@ -36,7 +41,16 @@ public record NetworkSettings(
                 mode,
                 address == null ? "127.0.0.1" : address,
                 settings.integer("TUNNEL_PORT", DEFAULT_TUNNEL_PORT, 1, 65_535),
-                read(settings, "PUBLIC_RANGE", NetworkSettings::range));
+                read(settings, "PUBLIC_RANGE", NetworkSettings::range),
+                read(settings, "BALANCER_RANGE", NetworkSettings::balancerRange));
+    }
+
+    private static String balancerRange(String text) {
+        if (Cidr.parse(range(text)).length() < 24) {
+            throw new IllegalArgumentException(
+                    "expected a network from /24 to /30, not '" + text + "'");
+        }
+        return text;
     }
 
     private static String range(String text) {

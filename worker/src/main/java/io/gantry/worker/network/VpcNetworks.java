@@ -5,12 +5,14 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.common.time.LoopThread;
+import io.gantry.common.traffic.BalancerNode;
 import io.gantry.worker.network.NetworkSettings.Mode;
 import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,6 +71,14 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         this.endpointPort = endpointPort;
         tunnel = new Tunnel(settings.tunnelAddress(), settings.tunnelPort());
         plane = dataPlane(settings.mode(), tunnel);
+        String range = settings.balancerRange();
+        if (plane != null
+                && range != null
+                && !BalancerFronts.isLoopback(range)
+                && Shell.find("keepalived") == null) {
+            throw new IllegalStateException(
+                    "balancer-range " + range + " needs keepalived, which is not installed");
+        }
     }
 
     private static @Nullable DataPlane dataPlane(Mode mode, Tunnel tunnel) {
@@ -96,6 +106,9 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         attributes.put(VpcNetwork.MODE_ATTRIBUTE, plane == null ? "emulated" : "enforced");
         if (plane != null) {
             attributes.put(VpcNetwork.TUNNEL_ATTRIBUTE, tunnel.toString());
+        }
+        if (plane != null && settings.balancerRange() != null) {
+            attributes.put(BalancerNode.RANGE_ATTRIBUTE, settings.balancerRange());
         }
         if (settings.publicRange() != null) {
             attributes.put(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE, settings.publicRange());
@@ -219,13 +232,42 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
                 resolvConf.toString());
     }
 
+    /**
+     * Connects balancer nodes to their VPCs and forwards their ports, after the last {@link
+     * #update} has been applied.
+     *
+     * @param errors gets, by id, why a node is left out
+     */
+    public List<WiredNode> wire(List<BalancerNode> nodes, Map<String, String> errors)
+            throws InterruptedException {
+        return onLoop(
+                () -> {
+                    DataPlane enforced = Objects.requireNonNull(plane, "awsvpc is emulated");
+                    var wired = new ArrayList<WiredNode>();
+                    for (BalancerNode node : nodes) {
+                        Attachment found = find(applied.vpcs(), node.id());
+                        if (found == null) {
+                            // A later update has removed the node.
+                            continue;
+                        }
+                        try {
+                            wired.add(enforced.wire(node, found.vpc(), found.eni()));
+                        } catch (IOException failure) {
+                            errors.put(node.id(), String.valueOf(failure.getMessage()));
+                        }
+                    }
+                    enforced.forwardListeners(nodes);
+                    return wired;
+                });
+    }
+
     private static String mac(AcsTask task) {
         List<AcsNetworkInterface> interfaces = task.elasticNetworkInterfaces();
         String assigned = interfaces.isEmpty() ? null : interfaces.getFirst().macAddress();
         return assigned == null ? NetworkNames.mac(task.arn()) : assigned;
     }
 
-    private Path onLoop(Callable<Path> change) throws InterruptedException {
+    private <T> T onLoop(Callable<T> change) throws InterruptedException {
         var result = new FutureTask<>(change);
         loop.run(result);
         try {

@@ -25,6 +25,7 @@ final class AcsChannel implements Link.Use {
     private final Link link;
     private final LeaseHeartbeats leases;
     private boolean connectedOnce;
+    private volatile boolean open;
     private @Nullable String verificationId;
 
     AcsChannel(SessionParts parts, Backoff backoff) {
@@ -63,17 +64,24 @@ final class AcsChannel implements Link.Use {
     @Override
     public void opened() {
         connectedOnce = true;
+        open = true;
         log.atInfo().addKeyValue("address", String.valueOf(link.uri())).log("connected");
         send(new AcsMessage.GantryInventoryMessage(parts.tasks().known()));
     }
 
     @Override
     public void closed() {
+        open = false;
         verificationId = null;
         leases.stop();
     }
 
-    private void send(AcsMessage message) {
+    /** May be called from any thread. */
+    boolean isOpen() {
+        return open;
+    }
+
+    void send(AcsMessage message) {
         link.send(AcsCodec.encode(message));
     }
 
@@ -98,7 +106,7 @@ final class AcsChannel implements Link.Use {
             case AcsMessage.IAMRoleCredentialsMessage credentials -> credentials(credentials);
             case AcsMessage.GantryStreamMessage order -> parts.tasks().openStream(order);
             case AcsMessage.GantryLeaseMessage lease -> leases.received(lease);
-            case AcsMessage.GantryNetworkMessage(var vpcs) -> parts.tasks().updateNetworks(vpcs);
+            case AcsMessage.GantryNetworkMessage network -> parts.tasks().updateNetworks(network);
             case AcsMessage.StageUpdateMessage update -> nack(update.messageId(), UPDATES_DISABLED);
             case AcsMessage.PerformUpdateMessage update ->
                     nack(update.messageId(), UPDATES_DISABLED);
@@ -119,6 +127,7 @@ final class AcsChannel implements Link.Use {
                     AcsMessage.NackRequest _,
                     AcsMessage.IAMRoleCredentialsAckRequest _,
                     AcsMessage.GantryInventoryMessage _,
+                    AcsMessage.GantryBalancerMessage _,
                     AcsMessage.GantryHeartbeatMessage _ ->
                     log.atWarn().addKeyValue("frame", frame).log("message in the wrong direction");
         }

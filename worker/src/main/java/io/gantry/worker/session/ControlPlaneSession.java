@@ -1,5 +1,6 @@
 package io.gantry.worker.session;
 
+import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
@@ -160,6 +161,16 @@ public final class ControlPlaneSession {
     /** A health check of the task has come to another result. */
     public void healthChanged(String taskArn) {
         tcs.healthChanged(taskArn);
+    }
+
+    /** Sends the status of the balancer nodes, if there is a connection. */
+    public void report(AcsMessage.GantryBalancerMessage status) {
+        acs.send(status);
+    }
+
+    /** Whether the control plane can send work. May be called from any thread. */
+    public boolean isConnected() {
+        return acs.isOpen();
     }
 
     /** Closes the sockets. Reports that are under way are left to the next start. */

@@ -1,11 +1,11 @@
 package io.gantry.worker.session;
 
 import io.gantry.common.acs.AcsMessage.GantryInventoryMessage.KnownTask;
+import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.TcsMessage.TaskHealth;
 import io.gantry.common.acs.TcsMessage.TaskMetric;
-import io.gantry.common.model.VpcNetwork;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -44,7 +44,7 @@ public interface WorkerTasks {
     void openStream(GantryStreamMessage order);
 
     /** Takes the desired state of the VPCs in which this worker has tasks; returns at once. */
-    default void updateNetworks(List<VpcNetwork> vpcs) {}
+    default void updateNetworks(GantryNetworkMessage message) {}
 
     /** The moment from which a lease counts whose heartbeat is sent now. */
     long leaseStamp();

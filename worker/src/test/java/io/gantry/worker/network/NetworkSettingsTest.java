@@ -32,7 +32,11 @@ final class NetworkSettingsTest {
                                         "192.0.2.192/28")))
                 .isEqualTo(
                         new NetworkSettings(
-                                NetworkSettings.Mode.AUTO, "192.0.2.7", 8703, "192.0.2.192/28"));
+                                NetworkSettings.Mode.AUTO,
+                                "192.0.2.7",
+                                8703,
+                                "192.0.2.192/28",
+                                null));
     }
 
     @ParameterizedTest

@@ -48,7 +48,9 @@ public final class OneTaskVpc implements AutoCloseable {
         publicIp = "127.78.%d.%d".formatted(port / 256, port % 256);
         networks =
                 new VpcNetworks(
-                        new NetworkSettings(mode, "127.0.0.1", port, null), directory, () -> port);
+                        new NetworkSettings(mode, "127.0.0.1", port, null, null),
+                        directory,
+                        () -> port);
     }
 
     public VpcNetworks networks() {

@@ -18,6 +18,7 @@ import io.gantry.control.services.ecs.api.EcsApi;
 import io.gantry.control.services.ecs.api.EcsPermissions;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.Endpoints;
+import io.gantry.control.services.ecs.controller.BalancerLoop;
 import io.gantry.control.services.ecs.controller.EcsControllers;
 import io.gantry.control.services.ecs.controller.FailureDetector;
 import io.gantry.control.services.ecs.controller.HookLoop;
@@ -49,6 +50,7 @@ public final class EcsModule implements ServiceModule {
     private final Telemetry telemetry;
     private final ApiContext context;
     private final EcsControllers controllers;
+    private final BalancerLoop balancers;
 
     /** Starts the agent sessions. */
     public EcsModule(NodeContext node, Settings settings) {
@@ -82,6 +84,7 @@ public final class EcsModule implements ServiceModule {
                         clock,
                         node.waiting());
         Timers leader = loops.leader();
+        balancers = new BalancerLoop(replica, commands, clock, leader);
         controllers =
                 new EcsControllers(
                         new ServiceLoop(replica, commands, leader, node.ids(), node.random()),
@@ -104,7 +107,7 @@ public final class EcsModule implements ServiceModule {
 
     @Override
     public List<Controller> controllers() {
-        return List.of(controllers);
+        return List.of(controllers, balancers);
     }
 
     /** The agents that are connected to this node. */

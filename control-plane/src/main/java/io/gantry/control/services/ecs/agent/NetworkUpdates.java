@@ -2,11 +2,14 @@ package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.traffic.BalancerNode;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.elb.core.BalancerConfigs;
+import io.gantry.control.services.elb.core.BalancerNodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,14 +17,26 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a worker the desired state of the VPCs that it has tasks in, whenever that changes. */
+/**
+ * Tells a worker the desired state of the VPCs that it has tasks in, and of its balancers, whenever
+ * that changes.
+ */
 final class NetworkUpdates {
     private List<ClusterState> seen = List.of();
+    private State seenRoot = State.EMPTY;
     private @Nullable List<VpcNetwork> sent;
+    private List<BalancerNode> sentNodes = List.of();
+
+    @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
+    private static boolean changedIn(State before, State after) {
+        return TaskInterfaces.changed(before, after)
+                || BalancerConfigs.changed(before, after)
+                || before.get(BalancerNodes.PLACEMENTS) != after.get(BalancerNodes.PLACEMENTS);
+    }
 
     /** Whether the network of any account and region differs between two root states. */
     static boolean changed(State before, State after) {
-        if (TaskInterfaces.changed(before, after)) {
+        if (changedIn(before, after)) {
             return true;
         } else if (after.regions().equals(before.regions())) {
             return false;
@@ -32,7 +47,7 @@ final class NetworkUpdates {
                         before.regions(),
                         (region, now) -> {
                             State old = before.regions().get(region);
-                            if (old == null || now == null || TaskInterfaces.changed(old, now)) {
+                            if (old == null || now == null || changedIn(old, now)) {
                                 changed.set(true);
                             }
                         });
@@ -41,9 +56,13 @@ final class NetworkUpdates {
 
     /** The message to send; null if the worker is up to date or has no awsvpc. */
     @Nullable AcsMessage next(WorkerStates states, Worker row) {
-        if (!row.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE) || isUnchanged(states.all())) {
+        State root = states.own().state();
+        boolean hosts = row.attributes().containsKey(BalancerNode.RANGE_ATTRIBUTE);
+        if (!row.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)
+                || (isUnchanged(states.all()) && !(hosts && changed(seenRoot, root)))) {
             return null;
         }
+        seenRoot = root;
         seen = states.all();
         var networks = new ArrayList<VpcNetwork>();
         for (ClusterState state : seen) {
@@ -57,11 +76,18 @@ final class NetworkUpdates {
                     .sorted()
                     .forEach(vpc -> networks.add(TaskInterfaces.network(state.state(), vpc)));
         }
-        if (networks.equals(sent)) {
+        BalancerAssignments balancers = BalancerAssignments.of(root, row.id());
+        for (VpcNetwork vpc : balancers.vpcs()) {
+            if (networks.stream().noneMatch(other -> other.vni() == vpc.vni())) {
+                networks.add(vpc);
+            }
+        }
+        if (networks.equals(sent) && balancers.nodes().equals(sentNodes)) {
             return null;
         }
         sent = networks;
-        return new AcsMessage.GantryNetworkMessage(networks);
+        sentNodes = balancers.nodes();
+        return new AcsMessage.GantryNetworkMessage(networks, sentNodes, root.sequence());
     }
 
     private boolean isUnchanged(List<ClusterState> states) {

@@ -71,6 +71,7 @@ final class WorkerSession {
     private final CredentialPushes pushes = new CredentialPushes();
     private final NetworkUpdates networks = new NetworkUpdates();
     private final Messages messages;
+    private final NodeReports balancers;
     private long silentNanos;
     private long watchedNanos;
     private boolean closed;
@@ -91,6 +92,7 @@ final class WorkerSession {
         this.context = context;
         this.agent = agent;
         this.onClosed = onClosed;
+        this.balancers = new NodeReports(worker, context);
         this.messages = new Messages(worker, session, context);
     }
 
@@ -380,6 +382,7 @@ final class WorkerSession {
         switch (message) {
             case TaskStopVerificationMessage question -> verifyStops(question);
             case GantryInventoryMessage inventory -> reconcile(inventory);
+            case AcsMessage.GantryBalancerMessage(var nodes) -> balancers.received(nodes);
             case GantryHeartbeatMessage(long number) -> renew(number);
             default -> {
                 // Answers to heartbeats, payloads and credentials count as a sign of life. A
@@ -472,6 +475,7 @@ final class WorkerSession {
     void close(String reason) {
         if (!closed) {
             closed = true;
+            balancers.close();
             agent.close(reason);
             onClosed.accept(this);
         }

@@ -1,0 +1,23 @@
+package io.gantry.common.traffic;
+
+import io.gantry.common.model.VpcNetwork;
+import java.util.List;
+
+/**
+ * Assigns a balancer to a worker.
+ *
+ * @param id also the owner of the node's interface in the balancer's {@link VpcNetwork}
+ * @param address where clients reach the balancer
+ * @param ingress the inbound rules of the balancer's security groups
+ * @param nodes the ids of all nodes of the balancer
+ * @param config without listeners if the node is about to be removed
+ */
+public record BalancerNode(
+        String id,
+        String address,
+        List<VpcNetwork.Rule> ingress,
+        List<String> nodes,
+        BalancerConfig config) {
+    /** The attribute with the CIDR of the balancer addresses that a worker can serve. */
+    public static final String RANGE_ATTRIBUTE = "gantry.network.balancer-range";
+}

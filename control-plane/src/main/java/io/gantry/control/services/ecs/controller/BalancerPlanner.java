@@ -1,0 +1,254 @@
+package io.gantry.control.services.ecs.controller;
+
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.model.WorkerId;
+import io.gantry.common.traffic.BalancerNode;
+import io.gantry.common.traffic.TargetReport;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ec2.core.Cidr;
+import io.gantry.control.services.ec2.core.TaskInterfaces;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
+import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.elb.core.BalancerAddresses;
+import io.gantry.control.services.elb.core.BalancerNodes;
+import io.gantry.control.services.elb.core.BalancerNodes.Host;
+import io.gantry.control.services.elb.core.BalancerNodes.NodeStatus;
+import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.control.services.elb.core.Placement;
+import io.gantry.control.services.elb.core.Placement.Node;
+import io.gantry.control.services.elb.core.TargetRow;
+import io.gantry.control.services.elb.core.Targets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
+
+/** Places balancers on workers, and derives the health of targets from their reports. Pure. */
+final class BalancerPlanner {
+    private static final int NODES_PER_BALANCER = 2;
+
+    /** How long a node keeps its place while its worker is disconnected. */
+    static final long RECONNECT_MILLIS = 30_000;
+
+    /** How long a replaced node keeps its interface, for the requests under way. */
+    static final long RETIRE_MILLIS = 30_000;
+
+    private final State root;
+    private final long nowMillis;
+
+    /** The workers that can host balancers. */
+    private final Map<WorkerId, Worker> workers = new TreeMap<>();
+
+    private final Map<WorkerId, Integer> nodeCounts = new HashMap<>();
+
+    private BalancerPlanner(State root, long nowMillis) {
+        this.root = root;
+        this.nowMillis = nowMillis;
+        ClusterState.of(root)
+                .workers()
+                .forEach(
+                        (id, worker) -> {
+                            if (worker.status() != Worker.Status.INACTIVE
+                                    && rangeOf(worker) != null
+                                    && !tunnelOf(worker).isEmpty()) {
+                                workers.put(id, worker);
+                            }
+                        });
+        BalancerNodes.placements(root)
+                .flatMap(placement -> placement.nodes().stream())
+                .forEach(node -> nodeCounts.merge(node.worker(), 1, Integer::sum));
+    }
+
+    /** The commands for all accounts and regions. */
+    static List<Command> plan(State root, long nowMillis) {
+        return root.level() < 2 ? List.of() : new BalancerPlanner(root, nowMillis).commands();
+    }
+
+    static @Nullable Cidr rangeOf(Worker worker) {
+        String range = worker.attributes().get(BalancerNode.RANGE_ATTRIBUTE);
+        return range == null ? null : Cidr.parse(range);
+    }
+
+    private static String tunnelOf(Worker worker) {
+        return worker.attributes().getOrDefault(VpcNetwork.TUNNEL_ATTRIBUTE, "");
+    }
+
+    private List<Command> commands() {
+        var commands = new ArrayList<Command>();
+        List<String> ranges =
+                workers.values().stream()
+                        .map(worker -> String.valueOf(rangeOf(worker)))
+                        .distinct()
+                        .sorted()
+                        .toList();
+        if (!ranges.isEmpty() && !ranges.equals(BalancerAddresses.ranges(root))) {
+            commands.add(new BalancerAddresses.SetRanges(ranges));
+        }
+        for (Placement placement : BalancerNodes.placements(root).toList()) {
+            State state = root.in(placement.region());
+            Command place = place(state, placement);
+            if (place != null) {
+                commands.add(new Command.Within(placement.region(), place));
+            }
+            List<TargetReport> health = healthChanges(state, placement);
+            if (!health.isEmpty()) {
+                commands.add(
+                        new Command.Within(placement.region(), new Targets.ReportHealth(health)));
+            }
+        }
+        return commands;
+    }
+
+    private @Nullable Command place(State state, Placement placement) {
+        Resource<ElbState.BalancerRow> row =
+                ElbState.BALANCERS.find(state, placement.balancerArn());
+        if (row == null) {
+            return null;
+        }
+        LoadBalancer balancer = row.model().balancer();
+        List<Host> hosts = keptHosts(state, placement);
+        if (hasFreeAddress(state, balancer)) {
+            hosts.addAll(newHosts(placement));
+        }
+        boolean unchanged =
+                hosts.equals(
+                                placement.nodes().stream()
+                                        .map(node -> host(node, node.retired()))
+                                        .toList())
+                        && placement.nodes().stream()
+                                .allMatch(node -> BalancerNodes.isCurrent(state, balancer, node));
+        return unchanged ? null : new BalancerNodes.Place(placement.balancerArn(), hosts);
+    }
+
+    /** A node is retired only once enough others serve. */
+    private List<Host> keptHosts(State state, Placement placement) {
+        List<Node> serving =
+                placement.nodes().stream()
+                        .filter(
+                                node ->
+                                        isWanted(placement, node)
+                                                && BalancerNodes.serves(state, node))
+                        .limit(NODES_PER_BALANCER)
+                        .toList();
+        var hosts = new ArrayList<Host>();
+        for (Node node : placement.nodes()) {
+            boolean expired = node.retired() && nowMillis >= node.retiredAtMillis() + RETIRE_MILLIS;
+            if (workerOf(placement, node) != null && !expired) {
+                boolean replaced = serving.size() == NODES_PER_BALANCER && !serving.contains(node);
+                hosts.add(host(node, node.retired() || replaced));
+            }
+        }
+        return hosts;
+    }
+
+    private List<Host> newHosts(Placement placement) {
+        long wanted = placement.nodes().stream().filter(node -> isWanted(placement, node)).count();
+        if (wanted >= NODES_PER_BALANCER) {
+            return List.of();
+        }
+        List<Host> added =
+                workers.values().stream()
+                        .filter(
+                                worker ->
+                                        worker.connected()
+                                                && worker.status() == Worker.Status.ACTIVE)
+                        .filter(
+                                worker ->
+                                        canHost(placement, worker)
+                                                && placement.nodeOn(worker.id()) == null)
+                        .sorted(
+                                Comparator.comparing(
+                                        worker -> nodeCounts.getOrDefault(worker.id(), 0)))
+                        .limit(NODES_PER_BALANCER - wanted)
+                        .map(worker -> new Host(worker.id(), tunnelOf(worker), false))
+                        .toList();
+        added.forEach(host -> nodeCounts.merge(host.worker(), 1, Integer::sum));
+        return added;
+    }
+
+    private static Host host(Node node, boolean retired) {
+        return new Host(node.worker(), node.tunnel(), retired);
+    }
+
+    private static boolean hasFreeAddress(State state, LoadBalancer balancer) {
+        var request = new TaskInterfaces.Request(List.of(), List.of(), false);
+        return balancer.availabilityZones().stream()
+                .anyMatch(zone -> TaskInterfaces.hasAddress(state, zone.subnetId(), request, null));
+    }
+
+    /** Whether a node counts towards the balancer's two. */
+    private boolean isWanted(Placement placement, Node node) {
+        Worker worker = workerOf(placement, node);
+        return worker != null
+                && !node.retired()
+                && worker.status() == Worker.Status.ACTIVE
+                && (worker.connected()
+                        || nowMillis < worker.disconnectedAtMillis() + RECONNECT_MILLIS);
+    }
+
+    /** Null if the worker can no longer host the node. */
+    private @Nullable Worker workerOf(Placement placement, Node node) {
+        Worker worker = workers.get(node.worker());
+        return worker != null
+                        && canHost(placement, worker)
+                        && tunnelOf(worker).equals(node.tunnel())
+                ? worker
+                : null;
+    }
+
+    private boolean canHost(Placement placement, Worker worker) {
+        Cidr range = rangeOf(worker);
+        String account = placement.region().account();
+        return range != null
+                && range.contains(Cidr.of(placement.address() + "/32"))
+                && (account.equals(Objects.requireNonNull(root.realm()).account())
+                        || FargatePool.admits(root, worker, account));
+    }
+
+    /**
+     * The results on which the connected nodes agree, and which differ from the state. A node that
+     * is in error, such as one with a listener that cannot bind, counts only for the targets that
+     * it has checked.
+     */
+    private List<TargetReport> healthChanges(State state, Placement placement) {
+        var voters = new ArrayList<NodeStatus>();
+        for (Node node : placement.nodes()) {
+            Worker worker = workers.get(node.worker());
+            NodeStatus status = state.get(BalancerNodes.STATUS, node.id());
+            if (worker != null && worker.connected() && !node.retired() && status != null) {
+                voters.add(status);
+            }
+        }
+        var first = new TreeMap<String, TargetReport>();
+        voters.forEach(voter -> voter.targets().forEach(first::putIfAbsent));
+        return first.values().stream()
+                .filter(report -> differs(state, report))
+                .filter(report -> voters.stream().allMatch(voter -> agrees(voter, report)))
+                .toList();
+    }
+
+    private static boolean agrees(NodeStatus voter, TargetReport report) {
+        TargetReport own = voter.targets().get(report.key());
+        return own == null ? voter.error() != null : own.healthy() == report.healthy();
+    }
+
+    private static boolean differs(State state, TargetReport report) {
+        TargetRow target = Targets.find(state, report.key());
+        return target != null
+                && switch (target.health()) {
+                    case INITIAL -> true;
+                    case HEALTHY -> !report.healthy();
+                    case UNHEALTHY ->
+                            report.healthy() || !Objects.equals(target.reason(), report.reason());
+                    case DRAINING -> false;
+                };
+    }
+}

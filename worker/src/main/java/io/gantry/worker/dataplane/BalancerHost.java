@@ -1,0 +1,198 @@
+package io.gantry.worker.dataplane;
+
+import io.gantry.common.acs.AcsMessage.GantryBalancerMessage;
+import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
+import io.gantry.common.disk.PrivateDirectory;
+import io.gantry.common.time.LoopThread;
+import io.gantry.common.traffic.BalancerNode;
+import io.gantry.common.traffic.NodeReport;
+import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
+import io.gantry.worker.dataplane.DataPlaneFiles.Status;
+import io.gantry.worker.network.VpcNetworks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The worker's side of its data plane: wires the nodes, writes the desired state, keeps the process
+ * running and passes its status on. It polls only while there are nodes.
+ */
+public final class BalancerHost implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(BalancerHost.class);
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
+    private final DataPlaneProcess process;
+    private final DataPlaneFiles files;
+    private final VpcNetworks networks;
+    private final Consumer<GantryBalancerMessage> reports;
+    private final BooleanSupplier connected;
+    private final LoopThread loop = new LoopThread("balancers");
+    private final AtomicReference<@Nullable GantryNetworkMessage> pending = new AtomicReference<>();
+
+    private List<BalancerNode> nodes = List.of();
+    private Map<String, String> wiringErrors = Map.of();
+
+    /** The version of the status file that was reported; null to report again. */
+    private @Nullable String reported;
+
+    private boolean started;
+    private boolean exited;
+    private boolean polling;
+    private long nextStartNanos = System.nanoTime();
+    private long nextTouchNanos = System.nanoTime();
+
+    /** Adopts the data plane of an earlier worker with the same directory. */
+    public BalancerHost(
+            Path workerDirectory,
+            VpcNetworks networks,
+            Consumer<GantryBalancerMessage> reports,
+            BooleanSupplier connected) {
+        process = new DataPlaneProcess(workerDirectory);
+        files = process.files();
+        this.networks = networks;
+        this.reports = reports;
+        this.connected = connected;
+        loop.run(this::startPolling);
+    }
+
+    /** Replaces the desired state of VPCs and balancers; returns at once. */
+    public void update(GantryNetworkMessage message) {
+        networks.update(message.vpcs());
+        pending.set(message);
+        loop.run(this::reconcile);
+    }
+
+    private void reconcile() {
+        GantryNetworkMessage message = pending.getAndSet(null);
+        if (message == null) {
+            return;
+        }
+        var errors = new TreeMap<String, String>();
+        boolean failed = false;
+        try {
+            apply(message, errors);
+        } catch (IOException | RuntimeException failure) {
+            failed = true;
+            message.balancers().forEach(node -> errors.put(node.id(), failure.toString()));
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        if (!errors.isEmpty() && !errors.equals(wiringErrors)) {
+            log.atWarn().addKeyValue("errors", errors).log("load balancers not applied, retrying");
+        }
+        if (failed || !errors.isEmpty()) {
+            pending.compareAndSet(null, message);
+            loop.after(RETRY, this::reconcile);
+        }
+        nodes = message.balancers();
+        wiringErrors = errors;
+        // Each new session starts with a message, and knows no report yet.
+        reported = null;
+        startPolling();
+    }
+
+    private void apply(GantryNetworkMessage message, Map<String, String> errors)
+            throws IOException, InterruptedException {
+        if (!message.balancers().isEmpty()) {
+            PrivateDirectory.ensure(files.directory());
+            var desired =
+                    new Desired(message.sequence(), networks.wire(message.balancers(), errors));
+            DataPlaneFiles.write(files.desired(), desired);
+        } else if (Files.exists(files.desired())) {
+            networks.wire(List.of(), errors);
+            process.stop();
+            started = false;
+            exited = false;
+        }
+    }
+
+    private void startPolling() {
+        if (!polling) {
+            poll();
+        }
+    }
+
+    private void poll() {
+        polling = !nodes.isEmpty() || Files.exists(files.desired());
+        if (!polling) {
+            return;
+        }
+        Duration delay = POLL;
+        try {
+            if (Files.exists(files.desired())) {
+                supervise();
+            }
+            report();
+        } catch (IOException | RuntimeException failure) {
+            log.atWarn()
+                    .addKeyValue("error", failure.toString())
+                    .log("data plane not supervised, retrying");
+            delay = RETRY;
+        }
+        loop.after(delay, this::poll);
+    }
+
+    private void supervise() throws IOException {
+        long now = System.nanoTime();
+        if (now - nextTouchNanos >= 0 && connected.getAsBoolean()) {
+            nextTouchNanos = now + RETRY.toNanos();
+            Files.writeString(files.connected(), "connected\n");
+        }
+        if (process.isRunning()) {
+            started = true;
+        } else if (now - nextStartNanos >= 0) {
+            nextStartNanos = now + RETRY.toNanos();
+            exited = started;
+            started = true;
+            reported = null;
+            log.atInfo().addKeyValue("restart", exited).log("starting the data plane");
+            process.start();
+        }
+    }
+
+    private void report() throws IOException {
+        String version = DataPlaneFiles.version(files.status());
+        if (version.equals(reported) || nodes.isEmpty()) {
+            return;
+        }
+        Status status = DataPlaneFiles.read(files.status(), Status.class);
+        var all = new ArrayList<NodeReport>();
+        for (BalancerNode node : nodes) {
+            String error = wiringErrors.get(node.id());
+            if (error != null) {
+                all.add(new NodeReport(node.id(), error, List.of()));
+            } else if (status != null) {
+                status.nodes().stream()
+                        .filter(each -> each.id().equals(node.id()))
+                        .forEach(all::add);
+            } else if (exited) {
+                all.add(
+                        new NodeReport(
+                                node.id(),
+                                "the data plane exited and is restarting; see " + files.log(),
+                                List.of()));
+            }
+        }
+        reported = version;
+        reports.accept(new GantryBalancerMessage(all));
+    }
+
+    /** Leaves the process running. */
+    @Override
+    public void close() {
+        loop.close();
+    }
+}

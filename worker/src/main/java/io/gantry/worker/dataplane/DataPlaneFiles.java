@@ -1,0 +1,81 @@
+package io.gantry.worker.dataplane;
+
+import io.gantry.common.acs.AcsJson;
+import io.gantry.common.traffic.NodeReport;
+import io.gantry.worker.network.WiredNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+
+/** The files in a data plane's directory. Each is replaced atomically and has mode 0600. */
+record DataPlaneFiles(Path directory) {
+    /**
+     * What the worker writes.
+     *
+     * @param sequence the control plane's position in its log; orders the files of two workers
+     */
+    record Desired(long sequence, List<WiredNode> nodes) {}
+
+    /** What the data plane writes. */
+    record Status(List<NodeReport> nodes) {}
+
+    /** The process runs for as long as this file exists. */
+    Path desired() {
+        return directory.resolve("desired.json");
+    }
+
+    Path status() {
+        return directory.resolve("status.json");
+    }
+
+    /** The worker touches it while it is connected to the control plane. */
+    Path connected() {
+        return directory.resolve("connected");
+    }
+
+    Path log() {
+        return directory.resolve("data-plane.log");
+    }
+
+    static void write(Path file, Object value) throws IOException {
+        Path fresh = file.resolveSibling("." + file.getFileName());
+        Files.deleteIfExists(fresh);
+        Files.createFile(
+                fresh,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.write(fresh, AcsJson.mapper().writeValueAsBytes(value));
+        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Null if the file does not exist. */
+    static <T> @Nullable T read(Path file, Class<T> type) throws IOException {
+        try {
+            return AcsJson.mapper().readValue(Files.readAllBytes(file), type);
+        } catch (NoSuchFileException absent) {
+            return null;
+        } catch (JacksonException malformed) {
+            throw new IOException(file + " is malformed", malformed);
+        }
+    }
+
+    /** Differs whenever the file was replaced; empty if it does not exist. */
+    static String version(Path file) throws IOException {
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return attributes.fileKey()
+                    + " "
+                    + attributes.lastModifiedTime()
+                    + " "
+                    + attributes.size();
+        } catch (NoSuchFileException absent) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.gantry.worker.dataplane;
+
+import io.gantry.common.disk.DirectoryLock;
+import io.gantry.common.traffic.NodeReport;
+import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
+import io.gantry.worker.dataplane.DataPlaneFiles.Status;
+import io.gantry.worker.network.WiredNode;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The data-plane process. It serves the nodes in the desired state until that file is deleted. */
+public final class DataPlaneMain {
+    private static final Logger log = LoggerFactory.getLogger(DataPlaneMain.class);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /** After so long without the control plane, a node yields a LAN address to a connected one. */
+    private static final Duration MAX_DISCONNECTED = Duration.ofSeconds(15);
+
+    private final DataPlaneFiles files;
+    private final Keepalived keepalived;
+    private final Vertx host = Transports.inHost();
+    private final Map<String, ServedNode> served = new TreeMap<>();
+    private Desired desired = new Desired(0, List.of());
+    private String desiredVersion = "";
+    private @Nullable Status written;
+    private String lastFailure = "";
+
+    private DataPlaneMain(DataPlaneFiles files) {
+        this.files = files;
+        keepalived = new Keepalived(files.directory());
+    }
+
+    /** Takes the directory of its files. */
+    public static void main(String[] arguments) {
+        var files = new DataPlaneFiles(Path.of(arguments[0]));
+        try (var _ = DirectoryLock.take(files.directory(), "data plane")) {
+            new DataPlaneMain(files).run();
+        } catch (Throwable failure) {
+            log.atError().setCause(failure).log("data plane failed");
+            System.exit(1);
+        }
+        System.exit(0);
+    }
+
+    private void run() throws InterruptedException {
+        log.atInfo().log("data plane started");
+        while (Files.exists(files.desired())) {
+            try {
+                reconcile();
+                lastFailure = "";
+            } catch (IOException | RuntimeException failure) {
+                if (!failure.toString().equals(lastFailure)) {
+                    lastFailure = failure.toString();
+                    log.atWarn().setCause(failure).log("desired state not applied, retrying");
+                }
+            }
+            Thread.sleep(POLL);
+        }
+        keepalived.close();
+        served.values().forEach(ServedNode::close);
+        log.atInfo().log("data plane stopped");
+    }
+
+    private void reconcile() throws IOException, InterruptedException {
+        String version = DataPlaneFiles.version(files.desired());
+        Desired read =
+                version.equals(desiredVersion)
+                        ? null
+                        : DataPlaneFiles.read(files.desired(), Desired.class);
+        if (read != null) {
+            desired = read;
+            desiredVersion = version;
+            List<String> ids = read.nodes().stream().map(wired -> wired.node().id()).toList();
+            served.forEach(
+                    (id, node) -> {
+                        if (!ids.contains(id)) {
+                            node.close();
+                        }
+                    });
+            served.keySet().retainAll(ids);
+        }
+        for (WiredNode wired : desired.nodes()) {
+            served.computeIfAbsent(
+                            wired.node().id(),
+                            _ -> new ServedNode(host, SharedListeners.ofMachine(), wired))
+                    .reconcile(wired, desired.sequence());
+        }
+        keepalived.reconcile(
+                served.values().stream()
+                        .filter(ServedNode::accepts)
+                        .map(ServedNode::wired)
+                        .filter(wired -> wired.device() != null)
+                        .toList(),
+                isWorkerConnected());
+        var status = new Status(served.values().stream().map(this::report).toList());
+        if (!status.equals(written) || !Files.exists(files.status())) {
+            DataPlaneFiles.write(files.status(), status);
+            written = status;
+        }
+    }
+
+    private NodeReport report(ServedNode node) {
+        NodeReport report = node.report();
+        return report.error() == null && node.wired().device() != null
+                ? new NodeReport(report.id(), keepalived.error(), report.targets())
+                : report;
+    }
+
+    private boolean isWorkerConnected() {
+        long age = System.currentTimeMillis() - files.connected().toFile().lastModified();
+        return age < MAX_DISCONNECTED.toMillis();
+    }
+}

@@ -1,0 +1,110 @@
+package io.gantry.worker.dataplane;
+
+import io.gantry.common.disk.PrivateDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Starts, finds and stops the data-plane process of one worker. */
+public final class DataPlaneProcess {
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    /** Unlike the worker, it needs the optimizing compiler and a larger young generation. */
+    private static final List<String> JVM_OPTIONS =
+            List.of(
+                    "-Xms48m",
+                    "-Xmn24m",
+                    "-Xmx512m",
+                    "-XX:+UseSerialGC",
+                    "-XX:+UseCompactObjectHeaders",
+                    "-XX:+ExitOnOutOfMemoryError",
+                    "-XX:TrimNativeHeapInterval=5000",
+                    "--enable-native-access=ALL-UNNAMED",
+                    "--sun-misc-unsafe-memory-access=allow",
+                    "-Djava.net.preferIPv4Stack=true",
+                    "-Dio.netty.jfr.enabled=false",
+                    "-Dio.netty.leakDetection.level=disabled",
+                    "-Dvertx.disableFileCaching=true",
+                    "-Dvertx.disableFileCPResolving=true");
+
+    private final DataPlaneFiles files;
+    private @Nullable Process child;
+
+    /** For the worker with this data directory. */
+    public DataPlaneProcess(Path workerDirectory) {
+        files =
+                new DataPlaneFiles(
+                        workerDirectory.toAbsolutePath().normalize().resolve("data-plane"));
+    }
+
+    DataPlaneFiles files() {
+        return files;
+    }
+
+    /** Whether this worker, or an earlier one, has started a process that still runs. */
+    boolean isRunning() {
+        return (child != null && child.isAlive()) || find().isPresent();
+    }
+
+    /** The holder of the directory's lock. The command line rules out a reused process id. */
+    private Optional<ProcessHandle> find() {
+        try {
+            long pid = Long.parseLong(Files.readString(files.directory().resolve("lock")).strip());
+            return commandLine(pid)
+                            .endsWith(
+                                    DataPlaneMain.class.getName() + '\0' + files.directory() + '\0')
+                    ? ProcessHandle.of(pid)
+                    : Optional.empty();
+        } catch (IOException | NumberFormatException notStarted) {
+            return Optional.empty();
+        }
+    }
+
+    /** Empty if the process has exited, even if it has not been reaped. */
+    static String commandLine(long pid) {
+        try {
+            return new String(
+                    Files.readAllBytes(Path.of("/proc/" + pid + "/cmdline")),
+                    StandardCharsets.UTF_8);
+        } catch (IOException exited) {
+            return "";
+        }
+    }
+
+    /** Starts it in a session of its own, without the worker's environment and its keys. */
+    void start() throws IOException {
+        PrivateDirectory.ensure(files.directory());
+        Files.deleteIfExists(files.status());
+        var command = new ArrayList<String>();
+        command.add("setsid");
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(JVM_OPTIONS);
+        command.add("-Dgantry.log=" + files.log());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        command.addAll(List.of(DataPlaneMain.class.getName(), files.directory().toString()));
+        var builder =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectInput(Path.of("/dev/null").toFile())
+                        .redirectOutput(files.directory().resolve("output").toFile());
+        builder.environment().keySet().retainAll(List.of("PATH", "LANG", "LC_ALL"));
+        child = builder.start();
+    }
+
+    /** Ends the process, if there is one, and waits for that. */
+    public void stop() throws IOException, InterruptedException {
+        Files.deleteIfExists(files.desired());
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        while (isRunning() && System.nanoTime() - deadline < 0) {
+            Thread.sleep(POLL);
+        }
+        find().ifPresent(ProcessHandle::destroyForcibly);
+    }
+}

@@ -1,0 +1,169 @@
+package io.gantry.worker.dataplane;
+
+import io.gantry.common.traffic.BalancerConfig;
+import io.gantry.common.traffic.BalancerNode;
+import io.gantry.common.traffic.NodeReport;
+import io.gantry.common.traffic.TargetReport;
+import io.gantry.worker.balancer.BalancerServer;
+import io.gantry.worker.dataplane.SharedListeners.Published;
+import io.gantry.worker.network.BalancerFronts;
+import io.gantry.worker.network.WiredNode;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps one {@link BalancerServer} in step with its node. Called on the main thread. */
+final class ServedNode implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ServedNode.class);
+    private static final int TCP = 6;
+    private static final int UDP = 17;
+    private static final long TIMEOUT_SECONDS = 30;
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
+    /** How long a node may be behind the other one on its machine before it stops listening. */
+    private static final Duration MAX_LAG = Duration.ofMillis(700);
+
+    private record Running(NetworkNamespace namespace, Vertx vertx, BalancerServer server) {}
+
+    private final Vertx host;
+    private final SharedListeners shared;
+    private volatile WiredNode wired;
+    private volatile Map<Integer, Integer> localPorts = Map.of();
+    private volatile List<TargetReport> targets = List.of();
+    private @Nullable Running running;
+    private @Nullable Published described;
+    private @Nullable BalancerConfig applied;
+    private @Nullable String error;
+    private boolean published;
+    private long currentAtNanos = System.nanoTime() - MAX_LAG.toNanos();
+    private long retryAtNanos = System.nanoTime();
+
+    ServedNode(Vertx host, SharedListeners shared, WiredNode wired) {
+        this.host = host;
+        this.shared = shared;
+        this.wired = wired;
+    }
+
+    WiredNode wired() {
+        return wired;
+    }
+
+    /** Whether it has listeners and serves them all. */
+    boolean accepts() {
+        return error == null && applied != null && !applied.listeners().isEmpty();
+    }
+
+    NodeReport report() {
+        return new NodeReport(wired.node().id(), error, targets);
+    }
+
+    void reconcile(WiredNode desired, long sequence) throws IOException {
+        BalancerNode node = desired.node();
+        if (described == null || described.sequence() != sequence || !desired.equals(wired)) {
+            described = shared.describe(node, sequence);
+            published = false;
+        }
+        Published own = described;
+        wired = desired;
+        long now = System.nanoTime();
+        boolean loopback = desired.device() == null;
+        if (!loopback || !shared.isSuperseded(node.address(), own)) {
+            currentAtNanos = now;
+        }
+        boolean stale = now - currentAtNanos >= MAX_LAG.toNanos();
+        BalancerConfig config = stale ? node.config().withoutListeners() : node.config();
+        if (!config.equals(applied) || (error != null && now - retryAtNanos >= 0)) {
+            if (stale) {
+                log.atWarn()
+                        .addKeyValue("balancer", config.arn())
+                        .log("another node has a newer configuration, not listening");
+            }
+            retryAtNanos = now + RETRY.toNanos();
+            apply(config);
+        }
+        if (loopback && accepts() && !published) {
+            shared.publish(node, own);
+            published = true;
+        } else if (loopback && !accepts()) {
+            shared.remove(node);
+            published = false;
+        }
+    }
+
+    private void apply(BalancerConfig config) {
+        applied = config;
+        try {
+            BalancerServer server = server();
+            Map<Integer, Integer> ports = BalancerFronts.localPorts(config);
+            if (localPorts.entrySet().stream()
+                    .anyMatch(
+                            old ->
+                                    !ports.getOrDefault(old.getKey(), old.getValue())
+                                            .equals(old.getValue()))) {
+                await(server.apply(config.withoutListeners()));
+            }
+            localPorts = ports;
+            await(server.apply(config));
+            error = null;
+        } catch (Exception failure) {
+            String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+            if (!message.equals(error)) {
+                log.atWarn()
+                        .addKeyValue("balancer", config.arn())
+                        .setCause(failure)
+                        .log("load balancer not applied, retrying");
+            }
+            error = message;
+        }
+    }
+
+    private BalancerServer server() throws IOException {
+        if (running == null) {
+            var namespace = new NetworkNamespace(wired.namespace());
+            Vertx vertx = Transports.in(namespace);
+            var environment =
+                    new BalancerServer.Environment(
+                            host,
+                            vertx,
+                            wired.node().address(),
+                            port -> localPorts.getOrDefault(port, port),
+                            (protocol, client, port) ->
+                                    BalancerFronts.allows(
+                                            wired.node().ingress(),
+                                            protocol.equals("udp") ? UDP : TCP,
+                                            client,
+                                            port),
+                            reports -> targets = List.copyOf(reports));
+            running = new Running(namespace, vertx, new BalancerServer(environment));
+        }
+        return running.server();
+    }
+
+    private static void await(Future<?> future) throws TimeoutException {
+        future.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void close() {
+        try {
+            shared.remove(wired.node());
+            if (running != null) {
+                Running old = running;
+                try (var _ = old.namespace()) {
+                    await(old.server().close().eventually(old.vertx()::close));
+                }
+            }
+        } catch (Exception failure) {
+            log.atWarn().setCause(failure).log("load balancer not closed");
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.gantry.worker.dataplane;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.socket.DatagramChannel;
+import io.netty.channel.socket.InternetProtocolFamily;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.datagram.DatagramSocketOptions;
+import io.vertx.core.impl.transports.NioTransport;
+import io.vertx.core.transport.Transport;
+import java.net.StandardSocketOptions;
+import org.jspecify.annotations.Nullable;
+
+/** Creates Vert.x instances that differ in how they open sockets. */
+@SuppressWarnings("deprecation") // Vert.x's interface has Netty's InternetProtocolFamily.
+final class Transports {
+    private Transports() {}
+
+    /** Its servers share their address and port with those of another worker on the machine. */
+    static Vertx inHost() {
+        return vertx(
+                new NioTransport() {
+                    @Override
+                    public ChannelFactory<? extends ServerChannel> serverChannelFactory(
+                            boolean domain) {
+                        ChannelFactory<? extends ServerChannel> plain =
+                                super.serverChannelFactory(domain);
+                        return () -> reusePort(plain.newChannel());
+                    }
+
+                    @Override
+                    public void configure(DatagramChannel channel, DatagramSocketOptions options) {
+                        super.configure(channel, options);
+                        if (options.isReusePort()) {
+                            reusePort(channel);
+                        }
+                    }
+                });
+    }
+
+    private static <C extends Channel> C reusePort(C channel) {
+        channel.config().setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
+        return channel;
+    }
+
+    /** Its clients connect from a network namespace. */
+    static Vertx in(NetworkNamespace namespace) {
+        return vertx(
+                new NioTransport() {
+                    @Override
+                    public ChannelFactory<? extends Channel> channelFactory(boolean domain) {
+                        ChannelFactory<? extends Channel> plain = super.channelFactory(domain);
+                        return () -> namespace.call(plain::newChannel);
+                    }
+
+                    @Override
+                    public DatagramChannel datagramChannel(InternetProtocolFamily family) {
+                        return namespace.call(() -> super.datagramChannel(family));
+                    }
+                });
+    }
+
+    private static Vertx vertx(NioTransport transport) {
+        return Vertx.builder()
+                .with(
+                        new VertxOptions()
+                                .setEventLoopPoolSize(Runtime.getRuntime().availableProcessors())
+                                .setWorkerPoolSize(1)
+                                .setInternalBlockingPoolSize(1))
+                .withTransport(new Custom(transport))
+                .build();
+    }
+
+    private record Custom(NioTransport implementation) implements Transport {
+        @Override
+        public String name() {
+            return "nio";
+        }
+
+        @Override
+        public boolean available() {
+            return true;
+        }
+
+        @Override
+        public @Nullable Throwable unavailabilityCause() {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.gantry.worker.network;
+
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.traffic.BalancerConfig;
+import io.gantry.common.traffic.BalancerNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The host's side of balancers. A listener binds a high port, to which the packet filter forwards
+ * its own port, so that it does not conflict with a server on all addresses of the machine.
+ */
+public final class BalancerFronts {
+    /** Above Linux's default range of ephemeral ports. */
+    private static final int FIRST_LOCAL_PORT = 61_000;
+
+    private static final int LOCAL_PORTS = 4_500;
+
+    private BalancerFronts() {}
+
+    /** The local port of each listener port. All nodes of a balancer compute the same. */
+    public static Map<Integer, Integer> localPorts(BalancerConfig config) {
+        var ports = new TreeMap<Integer, Integer>();
+        for (int port :
+                config.listeners().stream()
+                        .map(BalancerConfig.Listener::port)
+                        .sorted()
+                        .distinct()
+                        .toList()) {
+            int slot = port;
+            while (ports.containsValue(FIRST_LOCAL_PORT + slot % LOCAL_PORTS)) {
+                slot++;
+            }
+            ports.put(port, FIRST_LOCAL_PORT + slot % LOCAL_PORTS);
+        }
+        return ports;
+    }
+
+    /**
+     * Whether security group rules admit a client. Clients arrive outside the VPC, so a rule that
+     * names a group admits none.
+     */
+    public static boolean allows(
+            List<VpcNetwork.Rule> rules, int protocol, String client, int port) {
+        for (VpcNetwork.Rule rule : rules) {
+            boolean traffic =
+                    rule.protocol() < 0
+                            || (rule.protocol() == protocol
+                                    && (rule.fromPort() < 0
+                                            || (rule.fromPort() <= port && port <= rule.toPort())));
+            if (traffic && rule.cidr() != null && contains(rule.cidr(), client)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean contains(String cidr, String address) {
+        if (cidr.contains(":") || address.contains(":")) {
+            return false;
+        }
+        Cidr range = Cidr.parse(cidr);
+        return range.equals(Cidr.parse(address + '/' + range.length()));
+    }
+
+    public static boolean isLoopback(String address) {
+        return address.startsWith("127.");
+    }
+
+    /** The command that runs keepalived until the calling thread ends. */
+    public static List<String> keepalived() throws IOException {
+        return List.of(Shell.require("setpriv"), "--pdeathsig=TERM", Shell.require("keepalived"));
+    }
+
+    /** The device of the directly connected network that has an address; null on the loopback. */
+    static @Nullable String device(Shell host, String address) throws IOException {
+        if (isLoopback(address)) {
+            return null;
+        }
+        for (JsonNode route : host.list("route show scope link match " + Cidr.address(address))) {
+            if (!route.path("dst").asString().equals("default")) {
+                // The standby node listens before it has the address.
+                host.enable("ipv4/ip_nonlocal_bind");
+                return route.path("dev").asString();
+            }
+        }
+        throw new IOException(
+                address + " is not in a network that this machine is directly connected to");
+    }
+
+    /** The input of {@code nft -f}; its priority is ahead of Docker's published ports. */
+    static String nftables(NetworkNames names, List<BalancerNode> nodes) {
+        String table = names.balancerTable();
+        if (nodes.isEmpty()) {
+            return "add table ip %1$s\ndelete table ip %1$s\n".formatted(table);
+        }
+        var script =
+                new StringBuilder(
+                        """
+                        add table ip %1$s
+                        flush table ip %1$s
+                        table ip %1$s {
+                            chain listeners { }
+                            chain remote { type nat hook prerouting priority -110; jump listeners; }
+                            chain own { type nat hook output priority -110; jump listeners; }
+                        }
+                        """
+                                .formatted(table));
+        for (BalancerNode node : nodes) {
+            localPorts(node.config())
+                    .forEach(
+                            (port, local) ->
+                                    script.append(
+                                            "add rule ip %1$s listeners ip daddr %2$s meta l4proto { tcp, udp } th dport %3$d dnat ip to %2$s:%4$d\n"
+                                                    .formatted(
+                                                            table,
+                                                            Cidr.address(node.address()),
+                                                            port,
+                                                            local)));
+        }
+        return script.toString();
+    }
+}
