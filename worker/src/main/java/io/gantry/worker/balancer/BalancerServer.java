@@ -1,5 +1,6 @@
 package io.gantry.worker.balancer;
 
+import java.time.Duration;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
@@ -67,6 +68,19 @@ public final class BalancerServer {
     public Future<Void> apply(BalancerConfig config) {
         return inOrder(
                 () -> closed ? Future.failedFuture("the balancer is closed") : reconcile(config));
+    }
+
+    /**
+     * Stops accepting connections until the next {@link #apply}. Requests under way get the grace
+     * period to finish; the future does not wait for them.
+     */
+    public Future<Void> stopListening(Duration grace) {
+        return inOrder(
+                () -> {
+                    frontends.values().forEach(frontend -> frontend.shutdown(grace));
+                    frontends.clear();
+                    return Future.succeededFuture();
+                });
     }
 
     /** Closes all listeners and connections. */

@@ -1,5 +1,6 @@
 package io.gantry.worker.balancer;
 
+import java.time.Duration;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.worker.balancer.core.Attributes;
 import io.vertx.core.Future;
@@ -7,6 +8,11 @@ import io.vertx.core.Future;
 /** The bound socket of a listener. */
 interface Frontend {
     Future<?> listen(String address, int port);
+
+    /** Stops listening, and closes the remaining connections after a grace period. */
+    default void shutdown(Duration grace) {
+        close();
+    }
 
     /** Applies to new requests and connections; the port and protocol stay the same. */
     void update(Listener listener, Attributes balancerAttributes);

@@ -1,5 +1,6 @@
 package io.gantry.worker.balancer;
 
+import java.time.Duration;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.ListenerRule;
@@ -97,6 +98,11 @@ final class HttpFrontend implements Frontend {
         List.copyOf(clients.values())
                 .forEach(client -> List.copyOf(client.exchanges).forEach(Exchange::abort));
         return server.close();
+    }
+
+    @Override
+    public void shutdown(Duration grace) {
+        server.shutdown(grace);
     }
 
     HttpSettings settings() {

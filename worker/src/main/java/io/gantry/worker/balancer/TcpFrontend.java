@@ -1,5 +1,6 @@
 package io.gantry.worker.balancer;
 
+import java.time.Duration;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.ListenerRule.Forward;
@@ -65,6 +66,11 @@ final class TcpFrontend implements Frontend {
     @Override
     public Future<?> close() {
         return server.close();
+    }
+
+    @Override
+    public void shutdown(Duration grace) {
+        server.shutdown(grace);
     }
 
     private void accept(NetSocket client) {

@@ -44,7 +44,7 @@ final class UdpFrontend implements Frontend {
                 vertx ->
                         vertx.createDatagramSocket(
                                 new DatagramSocketOptions()
-                                        .setReceiveBufferSize(RECEIVE_BUFFER_BYTES)));
+                                        .setReusePort(true).setReceiveBufferSize(RECEIVE_BUFFER_BYTES)));
     }
 
     @Override

@@ -29,6 +29,9 @@ final class ServedNode implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 30;
     private static final Duration RETRY = Duration.ofSeconds(2);
 
+    /** For the requests under way when a node stops listening. */
+    private static final Duration GRACE = Duration.ofSeconds(30);
+
     /** How long a node may be behind the other one on its machine before it stops listening. */
     private static final Duration MAX_LAG = Duration.ofMillis(700);
 
@@ -104,12 +107,12 @@ final class ServedNode implements AutoCloseable {
         try {
             BalancerServer server = server();
             Map<Integer, Integer> ports = BalancerFronts.localPorts(config);
-            if (localPorts.entrySet().stream()
+            if (ports.isEmpty() || localPorts.entrySet().stream()
                     .anyMatch(
                             old ->
                                     !ports.getOrDefault(old.getKey(), old.getValue())
                                             .equals(old.getValue()))) {
-                await(server.apply(config.withoutListeners()));
+                await(server.stopListening(GRACE));
             }
             localPorts = ports;
             await(server.apply(config));
