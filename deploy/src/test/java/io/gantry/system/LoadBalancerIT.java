@@ -32,6 +32,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroupA
 
 /** A service behind a load balancer, under steady load, through deployments and failures. */
 @Tag("full")
+@SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class LoadBalancerIT {
     private static final String REGION = "eu-north-1";
     private static final String NAME = "balanced";
@@ -84,35 +85,79 @@ final class LoadBalancerIT {
         List<Subnet> all = ec2.describeSubnets().subnets();
         List<String> subnets = all.stream().map(Subnet::subnetId).limit(2).toList();
         String vpc = all.getFirst().vpcId();
-        front = ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName("front").description("front")).groupId();
-        String back = ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName("back").description("back")).groupId();
+        front =
+                ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName("front").description("front"))
+                        .groupId();
+        String back =
+                ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName("back").description("back"))
+                        .groupId();
         ec2.authorizeSecurityGroupIngress(r -> r.groupId(front).ipPermissions(FROM_LOOPBACK));
         IpPermission fromFront =
-                IpPermission.builder().ipProtocol("tcp").fromPort(8080).toPort(8080)
-                        .userIdGroupPairs(UserIdGroupPair.builder().groupId(front).build()).build();
+                IpPermission.builder()
+                        .ipProtocol("tcp")
+                        .fromPort(8080)
+                        .toPort(8080)
+                        .userIdGroupPairs(UserIdGroupPair.builder().groupId(front).build())
+                        .build();
         ec2.authorizeSecurityGroupIngress(r -> r.groupId(back).ipPermissions(fromFront));
         LoadBalancer balancer =
                 elb.createLoadBalancer(r -> r.name(NAME).subnets(subnets).securityGroups(front))
-                        .loadBalancers().getFirst();
+                        .loadBalancers()
+                        .getFirst();
         address = balancer.dnsName();
         assertThat(address).startsWith("127.");
         String group =
                 elb.createTargetGroup(
-                                r -> r.name(NAME).vpcId(vpc).targetType("ip").protocol("HTTP").port(8080)
-                                        .healthCheckIntervalSeconds(5).healthCheckTimeoutSeconds(4).healthyThresholdCount(2))
-                        .targetGroups().getFirst().targetGroupArn();
+                                r ->
+                                        r.name(NAME)
+                                                .vpcId(vpc)
+                                                .targetType("ip")
+                                                .protocol("HTTP")
+                                                .port(8080)
+                                                .healthCheckIntervalSeconds(5)
+                                                .healthCheckTimeoutSeconds(4)
+                                                .healthyThresholdCount(2))
+                        .targetGroups()
+                        .getFirst()
+                        .targetGroupArn();
         elb.modifyTargetGroupAttributes(
-                r -> r.targetGroupArn(group).attributes(
-                        TargetGroupAttribute.builder().key("deregistration_delay.timeout_seconds").value("3").build()));
+                r ->
+                        r.targetGroupArn(group)
+                                .attributes(
+                                        TargetGroupAttribute.builder()
+                                                .key("deregistration_delay.timeout_seconds")
+                                                .value("3")
+                                                .build()));
         elb.createListener(
-                r -> r.loadBalancerArn(balancer.loadBalancerArn()).protocol("HTTP").port(80)
-                        .defaultActions(Action.builder().type("forward").targetGroupArn(group).build()));
+                r ->
+                        r.loadBalancerArn(balancer.loadBalancerArn())
+                                .protocol("HTTP")
+                                .port(80)
+                                .defaultActions(
+                                        Action.builder()
+                                                .type("forward")
+                                                .targetGroupArn(group)
+                                                .build()));
         ecs.createCluster(r -> r.clusterName(NAME));
         ecs.createService(
-                r -> r.cluster(NAME).serviceName(NAME).taskDefinition(register("one")).desiredCount(2)
-                        .launchType("FARGATE").healthCheckGracePeriodSeconds(60)
-                        .networkConfiguration(n -> n.awsvpcConfiguration(v -> v.subnets(subnets).securityGroups(back)))
-                        .loadBalancers(b -> b.targetGroupArn(group).containerName("web").containerPort(8080)));
+                r ->
+                        r.cluster(NAME)
+                                .serviceName(NAME)
+                                .taskDefinition(register("one"))
+                                .desiredCount(2)
+                                .launchType("FARGATE")
+                                .healthCheckGracePeriodSeconds(60)
+                                .networkConfiguration(
+                                        n ->
+                                                n.awsvpcConfiguration(
+                                                        v ->
+                                                                v.subnets(subnets)
+                                                                        .securityGroups(back)))
+                                .loadBalancers(
+                                        b ->
+                                                b.targetGroupArn(group)
+                                                        .containerName("web")
+                                                        .containerPort(8080)));
         return balancer;
     }
 
@@ -121,13 +166,22 @@ final class LoadBalancerIT {
                 "b=/bin/busybox; $b mkdir /site; echo %s >/site/index.html; $b httpd -f -p 8080 -h /site & trap 'kill $!' TERM; wait"
                         .formatted(version);
         ContainerDefinition web =
-                ContainerDefinition.builder().name("web").image(SharedInstallation.IMAGE)
+                ContainerDefinition.builder()
+                        .name("web")
+                        .image(SharedInstallation.IMAGE)
                         .command("/bin/busybox", "sh", "-c", script)
-                        .portMappings(PortMapping.builder().containerPort(8080).build()).build();
+                        .portMappings(PortMapping.builder().containerPort(8080).build())
+                        .build();
         return ecs.registerTaskDefinition(
-                        r -> r.family(NAME).networkMode("awsvpc").requiresCompatibilitiesWithStrings("FARGATE")
-                                .cpu("256").memory("512").containerDefinitions(web))
-                .taskDefinition().taskDefinitionArn();
+                        r ->
+                                r.family(NAME)
+                                        .networkMode("awsvpc")
+                                        .requiresCompatibilitiesWithStrings("FARGATE")
+                                        .cpu("256")
+                                        .memory("512")
+                                        .containerDefinitions(web))
+                .taskDefinition()
+                .taskDefinitionArn();
     }
 
     private void deploy(String version) {
@@ -139,8 +193,11 @@ final class LoadBalancerIT {
         Patiently.awaitTrue(
                 "version " + version,
                 () -> {
-                    var deployments = ecs.describeServices(r -> r.cluster(NAME).services(NAME))
-                            .services().getFirst().deployments();
+                    var deployments =
+                            ecs.describeServices(r -> r.cluster(NAME).services(NAME))
+                                    .services()
+                                    .getFirst()
+                                    .deployments();
                     return deployments.size() == 1
                             && "COMPLETED".equals(deployments.getFirst().rolloutStateAsString())
                             && get().equals(version);
@@ -165,13 +222,31 @@ final class LoadBalancerIT {
     /** The node without a worker misses a change, and leaves all connections to the other. */
     private void aStaleNodeStopsListening() throws Exception {
         String listener =
-                elb.describeListeners(r -> r.loadBalancerArn(
-                                elb.describeLoadBalancers(d -> d.names(NAME)).loadBalancers().getFirst().loadBalancerArn()))
-                        .listeners().getFirst().listenerArn();
-        List<Action> forward = elb.describeListeners(r -> r.listenerArns(listener)).listeners().getFirst().defaultActions();
+                elb.describeListeners(
+                                r ->
+                                        r.loadBalancerArn(
+                                                elb.describeLoadBalancers(d -> d.names(NAME))
+                                                        .loadBalancers()
+                                                        .getFirst()
+                                                        .loadBalancerArn()))
+                        .listeners()
+                        .getFirst()
+                        .listenerArn();
+        List<Action> forward =
+                elb.describeListeners(r -> r.listenerArns(listener))
+                        .listeners()
+                        .getFirst()
+                        .defaultActions();
         gantry("kill", "w2");
-        Action fixed = Action.builder().type("fixed-response")
-                .fixedResponseConfig(f -> f.statusCode("200").contentType("text/plain").messageBody("fixed")).build();
+        Action fixed =
+                Action.builder()
+                        .type("fixed-response")
+                        .fixedResponseConfig(
+                                f ->
+                                        f.statusCode("200")
+                                                .contentType("text/plain")
+                                                .messageBody("fixed"))
+                        .build();
         elb.modifyListener(r -> r.listenerArn(listener).defaultActions(fixed));
         awaitOnly("fixed");
         gantry("up");
@@ -189,10 +264,16 @@ final class LoadBalancerIT {
     private void aKilledDataPlaneIsRestarted() throws Exception {
         long killed = pid("w1");
         ProcessHandle.of(killed).orElseThrow().destroyForcibly();
-        Patiently.awaitTrue("the kill", () -> !Files.exists(Path.of("/proc/" + killed)) || pid("w1") != killed);
+        Patiently.awaitTrue(
+                "the kill", () -> !Files.exists(Path.of("/proc/" + killed)) || pid("w1") != killed);
         underLoad(
                 "the restart of a data plane",
-                () -> Patiently.awaitTrue("a new data plane", () -> pid("w1") != killed && Files.exists(file("w1", "status.json"))));
+                () ->
+                        Patiently.awaitTrue(
+                                "a new data plane",
+                                () ->
+                                        pid("w1") != killed
+                                                && Files.exists(file("w1", "status.json"))));
     }
 
     private interface Step {
@@ -203,16 +284,18 @@ final class LoadBalancerIT {
     private void underLoad(String what, Step step) throws Exception {
         Queue<String> answers = new ConcurrentLinkedQueue<>();
         Thread client =
-                Thread.ofPlatform().start(() -> {
-                    try {
-                        while (true) {
-                            answers.add(get());
-                            Thread.sleep(20);
-                        }
-                    } catch (InterruptedException done) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+                Thread.ofPlatform()
+                        .start(
+                                () -> {
+                                    try {
+                                        while (true) {
+                                            answers.add(get());
+                                            Thread.sleep(20);
+                                        }
+                                    } catch (InterruptedException done) {
+                                        Thread.currentThread().interrupt();
+                                    }
+                                });
         try {
             step.run();
             int sent = answers.size();
@@ -227,14 +310,19 @@ final class LoadBalancerIT {
                 .isEmpty();
     }
 
-    /** The body, or what failed. It uses a new connection and, unlike HTTP clients, never retries. */
+    /**
+     * The body, or what failed. It uses a new connection and, unlike HTTP clients, never retries.
+     */
     private String get() {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, 80), 10_000);
             socket.setSoTimeout(20_000);
             socket.getOutputStream()
-                    .write("GET / HTTP/1.1\r\nHost: shop\r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+                    .write(
+                            "GET / HTTP/1.1\r\nHost: shop\r\nConnection: close\r\n\r\n"
+                                    .getBytes(StandardCharsets.US_ASCII));
+            String response =
+                    new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
             return response.startsWith("HTTP/1.1 200 ")
                     ? response.substring(response.indexOf("\r\n\r\n")).strip()
                     : "failed: " + response.lines().findFirst().orElse("closed");
@@ -250,7 +338,12 @@ final class LoadBalancerIT {
     }
 
     private Path file(String worker, String name) {
-        return shared.gantry.home().resolve("data").resolve(worker).resolve("data-plane").resolve(name);
+        return shared.gantry
+                .home()
+                .resolve("data")
+                .resolve(worker)
+                .resolve("data-plane")
+                .resolve(name);
     }
 
     /** 0 while a new process writes the file. */

@@ -1,6 +1,5 @@
 package io.gantry.worker.balancer;
 
-import java.time.Duration;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
@@ -11,6 +10,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

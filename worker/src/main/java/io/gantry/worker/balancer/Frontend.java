@@ -1,9 +1,9 @@
 package io.gantry.worker.balancer;
 
-import java.time.Duration;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.worker.balancer.core.Attributes;
 import io.vertx.core.Future;
+import java.time.Duration;
 
 /** The bound socket of a listener. */
 interface Frontend {

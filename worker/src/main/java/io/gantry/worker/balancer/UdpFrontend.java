@@ -44,7 +44,8 @@ final class UdpFrontend implements Frontend {
                 vertx ->
                         vertx.createDatagramSocket(
                                 new DatagramSocketOptions()
-                                        .setReusePort(true).setReceiveBufferSize(RECEIVE_BUFFER_BYTES)));
+                                        .setReusePort(true)
+                                        .setReceiveBufferSize(RECEIVE_BUFFER_BYTES)));
     }
 
     @Override

@@ -107,11 +107,12 @@ final class ServedNode implements AutoCloseable {
         try {
             BalancerServer server = server();
             Map<Integer, Integer> ports = BalancerFronts.localPorts(config);
-            if (ports.isEmpty() || localPorts.entrySet().stream()
-                    .anyMatch(
-                            old ->
-                                    !ports.getOrDefault(old.getKey(), old.getValue())
-                                            .equals(old.getValue()))) {
+            if (ports.isEmpty()
+                    || localPorts.entrySet().stream()
+                            .anyMatch(
+                                    old ->
+                                            !ports.getOrDefault(old.getKey(), old.getValue())
+                                                    .equals(old.getValue()))) {
                 await(server.stopListening(GRACE));
             }
             localPorts = ports;
