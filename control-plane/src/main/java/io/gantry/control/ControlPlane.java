@@ -188,7 +188,8 @@ public final class ControlPlane implements AutoCloseable {
                                         new HttpWebhooks(outbound),
                                         new HookTargets(config.functions()),
                                         config.iam() == ControlPlaneConfig.Iam.STRICT),
-                                address -> outbound.get(address, Duration.ofSeconds(5))));
+                                address -> outbound.get(address, Duration.ofSeconds(5)),
+                                tls));
         Sessions sessions = logic.ecs().sessions();
 
         metrics.state(() -> ClusterState.of(raft.state()));

@@ -12,16 +12,21 @@ import io.gantry.control.aws.core.FaultState;
 import io.gantry.control.aws.core.JoinGrant;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.services.acm.AcmModule;
+import io.gantry.control.services.acm.core.AcmState;
 import io.gantry.control.services.codedeploy.CodeDeployModule;
 import io.gantry.control.services.ec2.Ec2Module;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.instance.Ec2Instances;
+import io.gantry.control.services.ecs.api.instance.InstancePorts;
 import io.gantry.control.services.ecs.auth.ExecutionRoleLifetime;
 import io.gantry.control.services.ecs.auth.TaskPrincipals;
 import io.gantry.control.services.ecs.core.transition.EcsState;
 import io.gantry.control.services.ecs.workerauth.WorkerAuthorization;
 import io.gantry.control.services.ecs.workerauth.WorkerPrincipals;
+import io.gantry.control.services.elb.ElbModule;
 import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.iam.IamModule;
 import io.gantry.control.services.iam.auth.IamPrincipals;
@@ -51,12 +56,13 @@ public final class Modules implements Schema.Source {
         SecretsState.declare(schema);
         IamState.declare(schema);
         ElbState.declare(schema);
+        AcmState.declare(schema);
         JoinGrant.declare(schema);
     }
 
     /** Creates the services of a node. */
     public static List<ServiceModule> of(
-            NodeContext node, EcsModule ecs, DocumentFetcher documents) {
+            NodeContext node, EcsModule ecs, DocumentFetcher documents, NodeTls tls) {
         return List.of(
                 ecs,
                 new CodeDeployModule(ecs.context()),
@@ -65,6 +71,8 @@ public final class Modules implements Schema.Source {
                         new Authorizer(node.replica(), node.clock(), principals()),
                         documents),
                 new Ec2Module(node, new Ec2Instances()),
+                new ElbModule(node, new InstancePorts()),
+                new AcmModule(node, tls),
                 new SsmModule(node),
                 new IamModule(node),
                 new SecretsManagerModule(node),

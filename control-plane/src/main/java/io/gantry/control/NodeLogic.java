@@ -13,6 +13,7 @@ import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.raft.Release;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.util.List;
@@ -29,16 +30,18 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
      *
      * @param identity asked only if the installation is new
      * @param documents fetches the keys of identity providers
+     * @param tls has the authority that issues requested certificates
      */
     public record Choices(
             Supplier<InstallationIdentity> identity,
             Policy policy,
             EcsModule.Settings ecs,
-            DocumentFetcher documents) {
+            DocumentFetcher documents,
+            NodeTls tls) {
         /** For a node without a network. */
         public Choices(
                 Supplier<InstallationIdentity> identity, Policy policy, EcsModule.Settings ecs) {
-            this(identity, policy, ecs, DocumentFetcher.OFFLINE);
+            this(identity, policy, ecs, DocumentFetcher.OFFLINE, NodeTls.off());
         }
     }
 
@@ -54,7 +57,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
             Supplier<CompletableFuture<Integer>> commonLevel,
             Choices choices) {
         var ecs = new EcsModule(node, choices.ecs());
-        List<ServiceModule> modules = Modules.of(node, ecs, choices.documents());
+        List<ServiceModule> modules = Modules.of(node, ecs, choices.documents(), choices.tls());
         CommandLog commands = node.commands();
         Timers leader = node.loops().leader();
         new ControllerRunner(

@@ -40,7 +40,7 @@ class ArchitectureTest {
                     List.of("codedeploy"),
                     List.of("ecs"),
                     List.of("elb"),
-                    List.of("ec2", "logs", "secretsmanager", "ssm", "sts"),
+                    List.of("acm", "ec2", "logs", "secretsmanager", "ssm", "sts"),
                     List.of("iam"));
 
     static Stream<ArchRule> rules() {

@@ -24,11 +24,13 @@ import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.core.SdkRequest;
 import software.amazon.awssdk.core.protocol.MarshallingType;
 import software.amazon.awssdk.core.traits.ListTrait;
+import software.amazon.awssdk.services.acm.AcmClient;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.codedeploy.CodeDeployClient;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.iam.IamClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
@@ -53,6 +55,10 @@ class EveryOperationTest {
         return Map.ofEntries(
                 Map.entry("ecs", node.client(EcsClient.builder(), region, key)),
                 Map.entry("codedeploy", node.client(CodeDeployClient.builder(), region, key)),
+                Map.entry("acm", node.client(AcmClient.builder(), region, key)),
+                Map.entry(
+                        "elasticloadbalancing",
+                        node.client(ElasticLoadBalancingV2Client.builder(), region, key)),
                 Map.entry("ec2", node.client(Ec2Client.builder(), region, key)),
                 Map.entry("iam", node.client(IamClient.builder(), region, key)),
                 Map.entry("logs", node.client(CloudWatchLogsClient.builder(), region, key)),

@@ -21,6 +21,7 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.HookTargets;
@@ -32,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +54,7 @@ public final class TestNode {
     public static final String REGION = "us-east-1";
 
     public final VirtualTime time = new VirtualTime();
+    public final NodeTls tls = new NodeTls("n1", List.of("n1.nodes.test"), time);
     public final LocalLog log;
     public final NodeContext context;
     public final NodeLogic logic;
@@ -104,7 +107,8 @@ public final class TestNode {
                                 () -> identity,
                                 Policy.DEFAULT,
                                 ecs,
-                                address -> documents.fetch(address)));
+                                address -> documents.fetch(address),
+                                tls));
         dispatcher =
                 new Dispatcher(
                         unverified(new Callers(log, time, Modules.principals())),

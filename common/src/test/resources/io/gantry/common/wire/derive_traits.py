@@ -92,7 +92,7 @@ def error(name, shape, known, query):
 
 
 def main(service, jar, target):
-    model = load(service)
+    model = load({"elasticloadbalancingv2": "elbv2"}.get(service, service))
     known, shapes, lines = classes(jar, service), model["shapes"], {}
     for operation, described in model["operations"].items():
         if "input" in described:

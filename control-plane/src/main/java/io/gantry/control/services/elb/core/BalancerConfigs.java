@@ -7,6 +7,7 @@ import io.gantry.common.traffic.ListenerRule;
 import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.acm.core.AcmState;
 import io.gantry.control.services.elb.core.ElbState.BalancerRow;
 import io.gantry.control.services.elb.core.ElbState.GroupRow;
 import io.gantry.control.services.elb.core.ElbState.ListenerRow;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.Certificate;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Listener;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Matcher;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
@@ -28,7 +28,8 @@ public final class BalancerConfigs {
                     ElbState.LISTENERS.table(),
                     ElbState.RULES.table(),
                     ElbState.GROUPS.table(),
-                    Targets.TABLE);
+                    Targets.TABLE,
+                    AcmState.CERTIFICATES.table());
 
     private BalancerConfigs() {}
 
@@ -97,10 +98,7 @@ public final class BalancerConfigs {
                 listener.port(),
                 listener.sslPolicy(),
                 listener.alpnPolicy(),
-                Stream.concat(
-                                listener.certificates().stream().map(Certificate::certificateArn),
-                                row.certificates().stream())
-                        .distinct()
+                row.allCertificates().stream()
                         .flatMap(arn -> Stream.ofNullable(certificates.apply(arn)))
                         .toList(),
                 Attributes.withDefaults(Attributes.of(listener), row.attributes()),

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.Certificate;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Listener;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Rule;
@@ -30,7 +31,16 @@ public final class ElbState {
      * A listener, with the attributes that were set and the ARNs of its additional certificates.
      */
     public record ListenerRow(
-            Listener listener, Map<String, String> attributes, List<String> certificates) {}
+            Listener listener, Map<String, String> attributes, List<String> certificates) {
+        /** The ARNs of all its certificates, the default one first. */
+        List<String> allCertificates() {
+            return Stream.concat(
+                            listener.certificates().stream().map(Certificate::certificateArn),
+                            certificates.stream())
+                    .distinct()
+                    .toList();
+        }
+    }
 
     /** A rule other than the default one, which is part of its listener. */
     public record RuleRow(String listenerArn, Rule rule) {}
@@ -124,6 +134,7 @@ public final class ElbState {
         LISTENERS.declare(schema);
         RULES.declare(schema);
         BalancerAddresses.declare(schema);
+        ElbCommands.declare(schema);
         Targets.declare(schema);
     }
 

@@ -5,27 +5,30 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.acm.core.AcmState;
 import io.gantry.control.services.elb.core.ElbState.BalancerRow;
 import io.gantry.control.services.elb.core.ElbState.GroupRow;
 import io.gantry.control.services.elb.core.ElbState.ListenerRow;
 import io.gantry.control.services.elb.core.ElbState.RuleRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Action;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Listener;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.ProtocolEnum;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.Rule;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
 
 /** Stores listeners and rules with their references, if their target groups fit the listener. */
-public final class ListenerWrites {
+final class ListenerWrites {
     private static final int MAX_LISTENERS = 50;
     private static final int MAX_RULES_PER_LISTENER = 100;
 
     private ListenerWrites() {}
 
-    /** Keeps the row's references to other services, and derives those within this one. */
     static Reply putListener(Tx tx, Resource<ListenerRow> row) {
         Listener listener = row.model().listener();
         if (row.version() == 0
@@ -34,7 +37,9 @@ public final class ListenerWrites {
                     "TooManyListeners",
                     "A load balancer can have %d listeners".formatted(MAX_LISTENERS));
         }
-        Rejected rejected = validate(tx, listener, listener.defaultActions());
+        var actions = new ArrayList<>(listener.defaultActions());
+        ElbState.rules(tx, row.id()).forEach(rule -> actions.addAll(rule.model().rule().actions()));
+        Rejected rejected = validate(tx, listener, actions);
         if (rejected != null) {
             return rejected;
         }
@@ -42,9 +47,13 @@ public final class ListenerWrites {
                 references(
                         ElbState.BALANCERS.reference(listener.loadBalancerArn()),
                         listener.defaultActions());
-        row.references().stream()
-                .filter(reference -> !reference.startsWith("elb."))
-                .forEach(references::add);
+        for (String arn : row.model().allCertificates()) {
+            if (AcmState.CERTIFICATES.find(tx, arn) == null) {
+                return new Rejected(
+                        "CertificateNotFound", "Certificate '%s' not found".formatted(arn));
+            }
+            references.add(AcmState.CERTIFICATES.reference(arn));
+        }
         return ElbState.LISTENERS.put(tx, row.withReferences(references));
     }
 
@@ -68,6 +77,39 @@ public final class ListenerWrites {
                         tx,
                         row.withReferences(
                                 references(ElbState.LISTENERS.reference(listenerArn), actions)));
+    }
+
+    static Reply deleteListener(Tx tx, String arn) {
+        for (Resource<RuleRow> rule : ElbState.rules(tx, arn).toList()) {
+            if (ElbState.RULES.delete(tx, rule.id()) instanceof Rejected rejected) {
+                return rejected;
+            }
+        }
+        return ElbState.LISTENERS.delete(tx, arn);
+    }
+
+    /** Removes all rules from the table before it stores any, so that they can swap priorities. */
+    static Reply setPriorities(Tx tx, Map<String, Integer> priorities) {
+        var changed = new ArrayList<Resource<RuleRow>>();
+        for (var entry : new TreeMap<>(priorities).entrySet()) {
+            Resource<RuleRow> row = ElbState.RULES.find(tx, entry.getKey());
+            if (row == null) {
+                return ElbState.RULES.notFound(entry.getKey());
+            }
+            tx.remove(ElbState.RULES.table(), row.id());
+            Rule rule =
+                    row.model().rule().toBuilder().priority(entry.getValue().toString()).build();
+            changed.add(
+                    Resource.of(row.id(), new RuleRow(row.model().listenerArn(), rule))
+                            .withTags(row.tags())
+                            .withReferences(row.references()));
+        }
+        for (Resource<RuleRow> row : changed) {
+            if (ElbState.RULES.put(tx, row) instanceof Rejected rejected) {
+                return rejected;
+            }
+        }
+        return Reply.DONE;
     }
 
     private static List<String> references(String parent, List<Action> actions) {

@@ -1,0 +1,293 @@
+package io.gantry.control.services.acm.api;
+
+import static io.gantry.control.services.acm.api.KeyMaterial.invalid;
+import static io.gantry.control.services.acm.core.AcmState.CERTIFICATES;
+
+import io.gantry.control.aws.EncryptedResources;
+import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.RequestContext;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.tls.CertificateAuthority;
+import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.services.acm.core.StoredCertificate;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.acm.model.CertificateDetail;
+import software.amazon.awssdk.services.acm.model.CertificateExport;
+import software.amazon.awssdk.services.acm.model.CertificateType;
+import software.amazon.awssdk.services.acm.model.DeleteCertificateRequest;
+import software.amazon.awssdk.services.acm.model.DeleteCertificateResponse;
+import software.amazon.awssdk.services.acm.model.DomainStatus;
+import software.amazon.awssdk.services.acm.model.DomainValidation;
+import software.amazon.awssdk.services.acm.model.ImportCertificateRequest;
+import software.amazon.awssdk.services.acm.model.ImportCertificateResponse;
+import software.amazon.awssdk.services.acm.model.KeyAlgorithm;
+import software.amazon.awssdk.services.acm.model.RecordType;
+import software.amazon.awssdk.services.acm.model.RenewCertificateRequest;
+import software.amazon.awssdk.services.acm.model.RenewCertificateResponse;
+import software.amazon.awssdk.services.acm.model.RequestCertificateRequest;
+import software.amazon.awssdk.services.acm.model.RequestCertificateResponse;
+import software.amazon.awssdk.services.acm.model.ResourceRecord;
+import software.amazon.awssdk.services.acm.model.Tag;
+import software.amazon.awssdk.services.acm.model.ValidationMethod;
+
+/** Imports, issues, renews and deletes certificates. */
+public final class CertificateWrites {
+    /**
+     * With the day by which the authority backdates, the longest that all common clients accept.
+     */
+    private static final Duration LIFETIME = Duration.ofDays(823);
+
+    private static final Duration TOKEN_LIFETIME = Duration.ofHours(1);
+
+    private final NodeTls tls;
+
+    public CertificateWrites(NodeTls tls) {
+        this.tls = tls;
+    }
+
+    public void serve(Operations operations) {
+        operations
+                .writesUnhashed(
+                        ImportCertificateRequest.class, CertificateWrites::importCertificate)
+                .writes(RequestCertificateRequest.class, this::request)
+                .writes(RenewCertificateRequest.class, this::renew)
+                .writes(DeleteCertificateRequest.class, CertificateWrites::delete);
+    }
+
+    private static EncryptedResources<StoredCertificate> store(RequestContext context) {
+        return new EncryptedResources<>(
+                context, CERTIFICATES, "InvalidStateException", "InvalidStateException");
+    }
+
+    private static Instant now(RequestContext context) {
+        return Instant.ofEpochMilli(context.node().clock().nowMillis());
+    }
+
+    private static StoredCertificate stored(
+            RequestContext context,
+            KeyMaterial material,
+            CertificateDetail detail,
+            @Nullable String token) {
+        return new StoredCertificate(
+                detail,
+                material.certificatePem(),
+                material.chainPem(),
+                context.node().ids().uuid().toString(),
+                token);
+    }
+
+    private static String create(
+            RequestContext context, KeyMaterial material, StoredCertificate model, List<Tag> tags) {
+        String arn = context.arn("acm", "certificate/" + context.node().ids().uuid());
+        return store(context)
+                .put(
+                        () -> Resource.of(arn, model).withTags(CertificateTags.toMap(tags)),
+                        material.keyPem())
+                .id();
+    }
+
+    private static ImportCertificateResponse importCertificate(
+            RequestContext context, ImportCertificateRequest request) {
+        KeyMaterial material =
+                KeyMaterial.parse(
+                        request.certificate().asByteArray(),
+                        request.privateKey().asByteArray(),
+                        request.certificateChain() == null
+                                ? new byte[0]
+                                : request.certificateChain().asByteArray());
+        Instant now = now(context);
+        CertificateDetail detail =
+                CertificateDetails.of(material.certificate())
+                        .type(CertificateType.IMPORTED)
+                        .importedAt(now)
+                        .build();
+        if (now.isBefore(detail.notBefore()) || now.isAfter(detail.notAfter())) {
+            throw invalid(
+                    "The certificate is valid only from %s to %s."
+                            .formatted(detail.notBefore(), detail.notAfter()));
+        }
+        StoredCertificate model = stored(context, material, detail, null);
+        String arn = request.certificateArn();
+        if (arn == null) {
+            return ImportCertificateResponse.builder()
+                    .certificateArn(create(context, material, model, request.tags()))
+                    .build();
+        }
+        if (!request.tags().isEmpty()) {
+            throw invalid("Tagging is not permitted on re-import.");
+        }
+        if (context.resources(CERTIFICATES).get(arn).model().detail().type()
+                != CertificateType.IMPORTED) {
+            throw invalid("Only an imported certificate can be imported again.");
+        }
+        store(context)
+                .put(
+                        () -> context.resources(CERTIFICATES).get(arn).withModel(model),
+                        material.keyPem());
+        return ImportCertificateResponse.builder().certificateArn(arn).build();
+    }
+
+    private RequestCertificateResponse request(
+            RequestContext context, RequestCertificateRequest request) {
+        validate(request);
+        List<String> names =
+                Stream.concat(
+                                Stream.of(request.domainName()),
+                                request.subjectAlternativeNames().stream())
+                        .map(name -> name.toLowerCase(Locale.ROOT))
+                        .distinct()
+                        .toList();
+        String token = request.idempotencyToken();
+        long sinceMillis = now(context).minus(TOKEN_LIFETIME).toEpochMilli();
+        String arn =
+                context.resources(CERTIFICATES)
+                        .list("")
+                        .filter(
+                                row ->
+                                        token != null
+                                                && token.equals(row.model().idempotencyToken())
+                                                && row.createdAtMillis() > sinceMillis
+                                                && row.model()
+                                                        .detail()
+                                                        .subjectAlternativeNames()
+                                                        .equals(names))
+                        .map(Resource::id)
+                        .findFirst()
+                        .orElse(null);
+        if (arn == null) {
+            KeyMaterial material = issue(context, names);
+            ValidationMethod method =
+                    Objects.requireNonNullElse(request.validationMethod(), ValidationMethod.EMAIL);
+            CertificateDetail detail =
+                    issued(context, material)
+                            .domainValidationOptions(
+                                    names.stream()
+                                            .map(name -> validation(context, name, method))
+                                            .toList())
+                            .options(request.options())
+                            .build();
+            arn =
+                    create(
+                            context,
+                            material,
+                            stored(context, material, detail, token),
+                            request.tags());
+        }
+        return RequestCertificateResponse.builder().certificateArn(arn).build();
+    }
+
+    private static void validate(RequestCertificateRequest request) {
+        if (request.certificateAuthorityArn() != null || request.managedBy() != null) {
+            throw invalid("Gantry does not support CertificateAuthorityArn or ManagedBy.");
+        }
+        if (request.options() != null && request.options().export() == CertificateExport.ENABLED) {
+            throw invalid("Gantry does not support exportable certificates.");
+        }
+        if (request.keyAlgorithm() != null
+                && request.keyAlgorithm() != KeyAlgorithm.EC_PRIME256_V1) {
+            throw invalid("Gantry issues only keys of the algorithm EC_prime256v1.");
+        }
+        if (request.validationMethod() == ValidationMethod.UNKNOWN_TO_SDK_VERSION) {
+            throw invalid("The validation method must be DNS or EMAIL.");
+        }
+    }
+
+    /** Nothing is validated. Templates expect a record for each name, so there is one. */
+    private static DomainValidation validation(
+            RequestContext context, String name, ValidationMethod method) {
+        String domain = name.replace("*.", "");
+        String label =
+                '_'
+                        + UUID.nameUUIDFromBytes(
+                                        (context.region().account() + domain)
+                                                .getBytes(StandardCharsets.UTF_8))
+                                .toString()
+                                .replace("-", "");
+        return DomainValidation.builder()
+                .domainName(name)
+                .validationDomain(name)
+                .validationMethod(method)
+                .validationStatus(DomainStatus.SUCCESS)
+                .resourceRecord(
+                        method != ValidationMethod.DNS
+                                ? null
+                                : ResourceRecord.builder()
+                                        .type(RecordType.CNAME)
+                                        .name(label + '.' + domain + '.')
+                                        .value(label + ".acm-validations.invalid.")
+                                        .build())
+                .build();
+    }
+
+    private KeyMaterial issue(RequestContext context, List<String> names) {
+        CertificateAuthority authority = tls.authority();
+        if (authority == null) {
+            throw invalid(
+                    "This installation has no certificate authority. Import a certificate, or ask the operator to turn on TLS.");
+        }
+        List<String> nodeNames = CertificateDetails.hosts(tls.certificate().certificate());
+        for (String name : names) {
+            if (name.matches(".*\\.[0-9]+")
+                    || nodeNames.stream()
+                            .anyMatch(node -> covers(name, node.toLowerCase(Locale.ROOT)))) {
+                throw invalid(
+                        "A certificate cannot be requested for an IP address or a name of the control plane: "
+                                + name);
+            }
+        }
+        var issued =
+                authority.issue(
+                        CertificateAuthority.Use.SERVER,
+                        names.getFirst(),
+                        names,
+                        now(context),
+                        LIFETIME);
+        return new KeyMaterial(
+                issued.certificate(), issued.key(), List.of(authority.certificate()));
+    }
+
+    private static boolean covers(String name, String host) {
+        return name.equals(host) || name.equals(host.replaceFirst("^[^.]*", "*"));
+    }
+
+    private static CertificateDetail.Builder issued(RequestContext context, KeyMaterial material) {
+        return CertificateDetails.of(material.certificate())
+                .type(CertificateType.AMAZON_ISSUED)
+                .issuedAt(now(context));
+    }
+
+    private RenewCertificateResponse renew(
+            RequestContext context, RenewCertificateRequest request) {
+        String arn = request.certificateArn();
+        CertificateDetail old = context.resources(CERTIFICATES).get(arn).model().detail();
+        if (old.type() == CertificateType.IMPORTED) {
+            throw invalid("An imported certificate is renewed by importing it again.");
+        }
+        KeyMaterial material = issue(context, old.subjectAlternativeNames());
+        CertificateDetail detail =
+                issued(context, material)
+                        .domainValidationOptions(old.domainValidationOptions())
+                        .options(old.options())
+                        .build();
+        StoredCertificate model = stored(context, material, detail, null);
+        store(context)
+                .put(
+                        () -> context.resources(CERTIFICATES).get(arn).withModel(model),
+                        material.keyPem());
+        return RenewCertificateResponse.builder().build();
+    }
+
+    private static DeleteCertificateResponse delete(
+            RequestContext context, DeleteCertificateRequest request) {
+        store(context).delete(request.certificateArn());
+        return DeleteCertificateResponse.builder().build();
+    }
+}

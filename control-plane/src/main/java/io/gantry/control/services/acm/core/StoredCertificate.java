@@ -1,0 +1,28 @@
+package io.gantry.control.services.acm.core;
+
+import io.gantry.control.aws.core.EncryptedValues;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.acm.model.CertificateDetail;
+
+/**
+ * A certificate. Its private key is an encrypted value, in PKCS #8 and PEM.
+ *
+ * @param detail without the members that depend on the time or on other resources
+ * @param certificate in PEM
+ * @param chain the issuers in PEM; may be empty
+ * @param keyVersion identifies the encrypted value
+ * @param idempotencyToken that of the request, if it had one
+ */
+public record StoredCertificate(
+        CertificateDetail detail,
+        String certificate,
+        String chain,
+        String keyVersion,
+        @Nullable String idempotencyToken)
+        implements EncryptedValues.Owner {
+    @Override
+    public List<String> versionIds() {
+        return List.of(keyVersion);
+    }
+}

@@ -1,0 +1,330 @@
+package io.gantry.control.services.elb.api;
+
+import static io.gantry.control.services.elb.api.ElbRequests.require;
+import static io.gantry.control.services.elb.core.ElbState.BALANCERS;
+
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.RequestContext;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.ec2.core.DefaultVpc;
+import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.ec2.core.VpcRows;
+import io.gantry.control.services.elb.core.ElbCommands;
+import io.gantry.control.services.elb.core.ElbState.BalancerRow;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import software.amazon.awssdk.services.ec2.model.Subnet;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.AvailabilityZone;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateLoadBalancerRequest;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateLoadBalancerResponse;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteLoadBalancerRequest;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteLoadBalancerResponse;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeCapacityReservationRequest;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeCapacityReservationResponse;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeLoadBalancersRequest;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeLoadBalancersResponse;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.IpAddressType;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerSchemeEnum;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerStateEnum;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerTypeEnum;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.SetIpAddressTypeRequest;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.SetIpAddressTypeResponse;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.SetSecurityGroupsRequest;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.SetSecurityGroupsResponse;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.SetSubnetsRequest;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.SetSubnetsResponse;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.SubnetMapping;
+
+/** Serves load balancers, their subnets and their security groups. */
+final class LoadBalancers {
+    /** Alias records name a zone together with the balancer; all balancers have this one. */
+    private static final String HOSTED_ZONE_ID = "ZGANTRYELB0000";
+
+    private static final int MAX_SECURITY_GROUPS = 5;
+
+    private LoadBalancers() {}
+
+    static void serve(Operations operations) {
+        operations
+                .writes(CreateLoadBalancerRequest.class, LoadBalancers::create)
+                .reads(DescribeLoadBalancersRequest.class, LoadBalancers::describe)
+                .writes(DeleteLoadBalancerRequest.class, LoadBalancers::delete)
+                .writes(SetSubnetsRequest.class, LoadBalancers::setSubnets)
+                .writes(SetSecurityGroupsRequest.class, LoadBalancers::setSecurityGroups)
+                .reads(SetIpAddressTypeRequest.class, LoadBalancers::setIpAddressType)
+                .reads(DescribeCapacityReservationRequest.class, LoadBalancers::describeCapacity);
+    }
+
+    private static CreateLoadBalancerResponse create(
+            RequestContext context, CreateLoadBalancerRequest request) {
+        LoadBalancer wanted = requested(DefaultVpc.include(context.state()), request);
+        Resource<BalancerRow> row = BALANCERS.findByName(context.state(), request.name());
+        if (row == null || !sameSettings(row.model().balancer(), wanted)) {
+            String arn =
+                    context.arn(
+                            ElbRequests.SERVICE, arnPrefix(request) + ElbRequests.newId(context));
+            var model = new BalancerRow(wanted.toBuilder().loadBalancerArn(arn).build(), Map.of());
+            row =
+                    ElbRequests.put(
+                            context,
+                            () -> Resource.of(arn, model).withTags(ElbTags.toMap(request.tags())));
+        }
+        return CreateLoadBalancerResponse.builder().loadBalancers(described(row)).build();
+    }
+
+    /** The resource part of a new balancer's ARN, up to its id. */
+    static String arnPrefix(CreateLoadBalancerRequest request) {
+        return "loadbalancer/%s/%s/"
+                .formatted(
+                        request.type() == LoadBalancerTypeEnum.NETWORK ? "net" : "app",
+                        request.name());
+    }
+
+    private static LoadBalancer requested(View vpcs, CreateLoadBalancerRequest request) {
+        ElbRequests.validateName("load balancer", request.name());
+        require(
+                !request.name().startsWith("internal-"),
+                "The load balancer name cannot begin with 'internal-'");
+        ElbRequests.rejectMembers(request, "CustomerOwnedIpv4Pool", "IpamPools");
+        ElbRequests.requireDefault("IpAddressType", request.ipAddressTypeAsString(), "ipv4");
+        ElbRequests.requireDefault(
+                "EnablePrefixForIpv6SourceNat",
+                request.enablePrefixForIpv6SourceNatAsString(),
+                "off");
+        String type = Objects.requireNonNullElse(request.typeAsString(), "application");
+        if (!Set.of("application", "network").contains(type)) {
+            throw ElbRequests.unsupported("load balancers of type '%s'".formatted(type));
+        }
+        if (request.scheme() == LoadBalancerSchemeEnum.UNKNOWN_TO_SDK_VERSION) {
+            throw AwsErrors.of(
+                    "InvalidScheme", "The scheme must be 'internet-facing' or 'internal'");
+        }
+        boolean application = type.equals("application");
+        List<Subnet> subnets =
+                subnets(vpcs, application, request.subnets(), request.subnetMappings());
+        String vpcId = subnets.getFirst().vpcId();
+        List<String> groups =
+                application && request.securityGroups().isEmpty()
+                        ? List.of(VpcRows.defaultGroupId(vpcId))
+                        : securityGroups(vpcs, vpcId, request.securityGroups());
+        return LoadBalancer.builder()
+                .loadBalancerName(request.name())
+                .type(type)
+                .scheme(Objects.requireNonNullElse(request.schemeAsString(), "internet-facing"))
+                .vpcId(vpcId)
+                .availabilityZones(zones(subnets))
+                .securityGroups(groups)
+                .ipAddressType(IpAddressType.IPV4)
+                .build();
+    }
+
+    private static boolean sameSettings(LoadBalancer one, LoadBalancer other) {
+        return one.type() == other.type()
+                && one.scheme() == other.scheme()
+                && Set.copyOf(one.availabilityZones()).equals(Set.copyOf(other.availabilityZones()))
+                && Set.copyOf(one.securityGroups()).equals(Set.copyOf(other.securityGroups()));
+    }
+
+    private static List<Subnet> subnets(
+            View vpcs, boolean application, List<String> ids, List<SubnetMapping> mappings) {
+        require(
+                ids.isEmpty() || mappings.isEmpty(),
+                "You can specify either subnets or subnet mappings, not both");
+        mappings.forEach(
+                mapping ->
+                        ElbRequests.rejectMembers(
+                                mapping,
+                                "AllocationId",
+                                "PrivateIPv4Address",
+                                "IPv6Address",
+                                "SourceNatIpv6Prefix"));
+        List<Subnet> subnets =
+                (ids.isEmpty()
+                                ? mappings.stream()
+                                        .map(mapping -> String.valueOf(mapping.subnetId()))
+                                : ids.stream())
+                        .distinct()
+                        .map(id -> subnet(vpcs, id))
+                        .toList();
+        require(
+                !application || subnets.size() >= 2,
+                "At least two subnets in two different Availability Zones must be specified");
+        require(!subnets.isEmpty(), "At least one subnet must be specified");
+        requireOneVpc(subnets, subnets.getFirst().vpcId());
+        if (subnets.stream().map(Subnet::availabilityZone).distinct().count() < subnets.size()) {
+            throw AwsErrors.of(
+                    "InvalidConfigurationRequest",
+                    "A load balancer cannot be attached to multiple subnets in the same Availability Zone");
+        }
+        return subnets;
+    }
+
+    private static Subnet subnet(View vpcs, String id) {
+        Resource<Subnet> row = Ec2State.SUBNETS.find(vpcs, id);
+        if (row == null) {
+            throw AwsErrors.of("SubnetNotFound", "The subnet ID '%s' is not valid".formatted(id));
+        }
+        return row.model().toBuilder().subnetId(id).build();
+    }
+
+    private static void requireOneVpc(List<Subnet> subnets, String vpcId) {
+        if (!subnets.stream().allMatch(subnet -> subnet.vpcId().equals(vpcId))) {
+            throw AwsErrors.of(
+                    "InvalidConfigurationRequest",
+                    "The subnets must all be in VPC '%s'".formatted(vpcId));
+        }
+    }
+
+    private static List<AvailabilityZone> zones(List<Subnet> subnets) {
+        return subnets.stream()
+                .map(
+                        subnet ->
+                                AvailabilityZone.builder()
+                                        .subnetId(subnet.subnetId())
+                                        .zoneName(subnet.availabilityZone())
+                                        .build())
+                .toList();
+    }
+
+    private static List<String> securityGroups(View vpcs, String vpcId, List<String> ids) {
+        require(
+                ids.size() <= MAX_SECURITY_GROUPS,
+                "A load balancer can have %d security groups".formatted(MAX_SECURITY_GROUPS));
+        for (String id : ids) {
+            var group = Ec2State.GROUPS.find(vpcs, id);
+            if (group == null || !group.model().vpcId().equals(vpcId)) {
+                throw AwsErrors.of(
+                        "InvalidSecurityGroup",
+                        "Security group '%s' does not exist in VPC '%s'".formatted(id, vpcId));
+            }
+        }
+        return ids.stream().distinct().toList();
+    }
+
+    private static LoadBalancer described(Resource<BalancerRow> row) {
+        return row.model().balancer().toBuilder()
+                .createdTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                .canonicalHostedZoneId(HOSTED_ZONE_ID)
+                .state(state -> state.code(LoadBalancerStateEnum.ACTIVE))
+                .build();
+    }
+
+    private static DescribeLoadBalancersResponse describe(
+            RequestContext context, DescribeLoadBalancersRequest request) {
+        var page =
+                ElbRequests.page(
+                        request,
+                        ElbRequests.select(
+                                context, BALANCERS, request.loadBalancerArns(), request.names()),
+                        Resource::id);
+        return DescribeLoadBalancersResponse.builder()
+                .loadBalancers(page.rows().stream().map(LoadBalancers::described).toList())
+                .nextMarker(page.nextToken())
+                .build();
+    }
+
+    private static DeleteLoadBalancerResponse delete(
+            RequestContext context, DeleteLoadBalancerRequest request) {
+        if (context.resources(BALANCERS)
+                        .find(ElbRequests.validArn(BALANCERS, request.loadBalancerArn()))
+                != null) {
+            context.commit(new ElbCommands.DeleteBalancer(request.loadBalancerArn()));
+        }
+        return DeleteLoadBalancerResponse.builder().build();
+    }
+
+    private static LoadBalancer update(
+            RequestContext context, String arn, UnaryOperator<LoadBalancer> change) {
+        return ElbRequests.put(
+                        context,
+                        () -> {
+                            Resource<BalancerRow> row = ElbRequests.get(context, BALANCERS, arn);
+                            return row.withModel(
+                                    new BalancerRow(
+                                            change.apply(row.model().balancer()),
+                                            row.model().attributes()));
+                        })
+                .model()
+                .balancer();
+    }
+
+    private static SetSubnetsResponse setSubnets(
+            RequestContext context, SetSubnetsRequest request) {
+        ElbRequests.requireDefault("IpAddressType", request.ipAddressTypeAsString(), "ipv4");
+        ElbRequests.requireDefault(
+                "EnablePrefixForIpv6SourceNat",
+                request.enablePrefixForIpv6SourceNatAsString(),
+                "off");
+        LoadBalancer changed =
+                update(
+                        context,
+                        request.loadBalancerArn(),
+                        old -> {
+                            List<Subnet> subnets =
+                                    subnets(
+                                            DefaultVpc.include(context.state()),
+                                            old.type() == LoadBalancerTypeEnum.APPLICATION,
+                                            request.subnets(),
+                                            request.subnetMappings());
+                            requireOneVpc(subnets, old.vpcId());
+                            return old.toBuilder().availabilityZones(zones(subnets)).build();
+                        });
+        return SetSubnetsResponse.builder()
+                .availabilityZones(changed.availabilityZones())
+                .ipAddressType(IpAddressType.IPV4)
+                .build();
+    }
+
+    private static SetSecurityGroupsResponse setSecurityGroups(
+            RequestContext context, SetSecurityGroupsRequest request) {
+        ElbRequests.requireDefault(
+                "EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic",
+                request.enforceSecurityGroupInboundRulesOnPrivateLinkTrafficAsString(),
+                "on");
+        require(!request.securityGroups().isEmpty(), "A security group must be specified");
+        LoadBalancer changed =
+                update(
+                        context,
+                        request.loadBalancerArn(),
+                        old -> {
+                            if (old.securityGroups().isEmpty()) {
+                                throw AwsErrors.of(
+                                        "InvalidConfigurationRequest",
+                                        "You cannot set security groups on a Network Load Balancer that was created without any");
+                            }
+                            return old.toBuilder()
+                                    .securityGroups(
+                                            securityGroups(
+                                                    DefaultVpc.include(context.state()),
+                                                    old.vpcId(),
+                                                    request.securityGroups()))
+                                    .build();
+                        });
+        return SetSecurityGroupsResponse.builder()
+                .securityGroupIds(changed.securityGroups())
+                .build();
+    }
+
+    private static SetIpAddressTypeResponse setIpAddressType(
+            RequestContext context, SetIpAddressTypeRequest request) {
+        ElbRequests.get(context, BALANCERS, request.loadBalancerArn());
+        ElbRequests.requireDefault("IpAddressType", request.ipAddressTypeAsString(), "ipv4");
+        return SetIpAddressTypeResponse.builder().ipAddressType(IpAddressType.IPV4).build();
+    }
+
+    /** Capacity cannot be reserved, so no balancer has a reservation. */
+    private static DescribeCapacityReservationResponse describeCapacity(
+            RequestContext context, DescribeCapacityReservationRequest request) {
+        ElbRequests.get(context, BALANCERS, request.loadBalancerArn());
+        return DescribeCapacityReservationResponse.builder()
+                .capacityReservationState(List.of())
+                .build();
+    }
+}

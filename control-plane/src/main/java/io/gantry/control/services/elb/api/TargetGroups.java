@@ -1,0 +1,176 @@
+package io.gantry.control.services.elb.api;
+
+import static io.gantry.control.services.elb.api.ElbRequests.require;
+import static io.gantry.control.services.elb.core.ElbState.GROUPS;
+
+import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.RequestContext;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.ec2.core.DefaultVpc;
+import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.elb.core.Attributes;
+import io.gantry.control.services.elb.core.ElbCommands;
+import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.control.services.elb.core.ElbState.GroupRow;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateTargetGroupRequest;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateTargetGroupResponse;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteTargetGroupRequest;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteTargetGroupResponse;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeTargetGroupsRequest;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeTargetGroupsResponse;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.ModifyTargetGroupRequest;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.ModifyTargetGroupResponse;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroupIpAddressTypeEnum;
+
+/** Serves target groups. */
+final class TargetGroups {
+    private static final Set<String> PROTOCOLS =
+            Set.of("HTTP", "HTTPS", "TCP", "TLS", "UDP", "TCP_UDP");
+
+    private TargetGroups() {}
+
+    static void serve(Operations operations) {
+        operations
+                .writes(CreateTargetGroupRequest.class, TargetGroups::create)
+                .reads(DescribeTargetGroupsRequest.class, TargetGroups::describe)
+                .writes(ModifyTargetGroupRequest.class, TargetGroups::modify)
+                .writes(DeleteTargetGroupRequest.class, TargetGroups::delete);
+    }
+
+    private static CreateTargetGroupResponse create(
+            RequestContext context, CreateTargetGroupRequest request) {
+        TargetGroup wanted =
+                HealthChecks.apply(requested(context.state(), request), healthCheck(request));
+        Resource<GroupRow> row = GROUPS.findByName(context.state(), request.name());
+        if (row == null
+                || !wanted.toBuilder()
+                        .targetGroupArn(row.id())
+                        .build()
+                        .equals(row.model().group())) {
+            String arn =
+                    context.arn(
+                            ElbRequests.SERVICE,
+                            "targetgroup/" + request.name() + '/' + ElbRequests.newId(context));
+            var model = new GroupRow(wanted.toBuilder().targetGroupArn(arn).build(), Map.of());
+            row =
+                    ElbRequests.put(
+                            context,
+                            () -> Resource.of(arn, model).withTags(ElbTags.toMap(request.tags())));
+        }
+        return CreateTargetGroupResponse.builder()
+                .targetGroups(described(context.state(), row))
+                .build();
+    }
+
+    private static TargetGroup requested(View state, CreateTargetGroupRequest request) {
+        ElbRequests.validateName("target group", request.name());
+        ElbRequests.rejectMembers(request, "TargetControlPort");
+        ElbRequests.requireDefault("IpAddressType", request.ipAddressTypeAsString(), "ipv4");
+        String type = Objects.requireNonNullElse(request.targetTypeAsString(), "instance");
+        if (!Set.of("instance", "ip").contains(type)) {
+            throw ElbRequests.unsupported("the target type '%s'".formatted(type));
+        }
+        require(request.protocol() != null, "A protocol must be specified");
+        require(request.port() != null, "A port must be specified");
+        require(request.vpcId() != null, "A VPC ID must be specified");
+        if (!PROTOCOLS.contains(request.protocolAsString())) {
+            throw ElbRequests.unsupported(
+                    "the protocol '%s'".formatted(request.protocolAsString()));
+        }
+        require(
+                Ec2State.VPCS.find(DefaultVpc.include(state), request.vpcId()) != null,
+                "The VPC ID '%s' is not found".formatted(request.vpcId()));
+        boolean http = Attributes.isHttp(request.protocol());
+        require(
+                http || request.protocolVersion() == null,
+                "A protocol version can be specified only for the protocols HTTP and HTTPS");
+        String version =
+                Objects.requireNonNullElse(request.protocolVersion(), "HTTP1")
+                        .toUpperCase(Locale.ROOT);
+        require(
+                Set.of("HTTP1", "HTTP2", "GRPC").contains(version),
+                "The protocol version must be HTTP1, HTTP2 or GRPC");
+        return TargetGroup.builder()
+                .targetGroupName(request.name())
+                .targetType(type)
+                .protocol(request.protocol())
+                .protocolVersion(http ? version : null)
+                .port(request.port())
+                .vpcId(request.vpcId())
+                .ipAddressType(TargetGroupIpAddressTypeEnum.IPV4)
+                .build();
+    }
+
+    private static ModifyTargetGroupRequest healthCheck(CreateTargetGroupRequest request) {
+        return ModifyTargetGroupRequest.builder()
+                .healthCheckEnabled(request.healthCheckEnabled())
+                .healthCheckProtocol(request.healthCheckProtocolAsString())
+                .healthCheckPort(request.healthCheckPort())
+                .healthCheckPath(request.healthCheckPath())
+                .healthCheckIntervalSeconds(request.healthCheckIntervalSeconds())
+                .healthCheckTimeoutSeconds(request.healthCheckTimeoutSeconds())
+                .healthyThresholdCount(request.healthyThresholdCount())
+                .unhealthyThresholdCount(request.unhealthyThresholdCount())
+                .matcher(request.matcher())
+                .build();
+    }
+
+    private static TargetGroup described(View state, Resource<GroupRow> row) {
+        return row.model().group().toBuilder()
+                .loadBalancerArns(ElbState.balancersOf(state, row.id()))
+                .build();
+    }
+
+    private static DescribeTargetGroupsResponse describe(
+            RequestContext context, DescribeTargetGroupsRequest request) {
+        Stream<Resource<GroupRow>> rows =
+                ElbRequests.select(context, GROUPS, request.targetGroupArns(), request.names());
+        View state = context.state();
+        String balancer = request.loadBalancerArn();
+        if (balancer != null) {
+            require(
+                    request.targetGroupArns().isEmpty() && request.names().isEmpty(),
+                    "A load balancer ARN cannot be specified together with target group names or ARNs");
+            ElbRequests.get(context, ElbState.BALANCERS, balancer);
+            rows = rows.filter(row -> ElbState.balancersOf(state, row.id()).contains(balancer));
+        }
+        var page = ElbRequests.page(request, rows, Resource::id);
+        return DescribeTargetGroupsResponse.builder()
+                .targetGroups(page.rows().stream().map(row -> described(state, row)).toList())
+                .nextMarker(page.nextToken())
+                .build();
+    }
+
+    private static ModifyTargetGroupResponse modify(
+            RequestContext context, ModifyTargetGroupRequest request) {
+        Resource<GroupRow> changed =
+                context.resources(GROUPS)
+                        .update(
+                                ElbRequests.validArn(GROUPS, request.targetGroupArn()),
+                                row ->
+                                        row.withModel(
+                                                new GroupRow(
+                                                        HealthChecks.apply(
+                                                                row.model().group(), request),
+                                                        row.model().attributes())));
+        return ModifyTargetGroupResponse.builder()
+                .targetGroups(described(context.state(), changed))
+                .build();
+    }
+
+    private static DeleteTargetGroupResponse delete(
+            RequestContext context, DeleteTargetGroupRequest request) {
+        if (context.resources(GROUPS).find(ElbRequests.validArn(GROUPS, request.targetGroupArn()))
+                != null) {
+            context.commit(new ElbCommands.DeleteGroup(request.targetGroupArn()));
+        }
+        return DeleteTargetGroupResponse.builder().build();
+    }
+}

@@ -1,0 +1,71 @@
+package io.gantry.control.services.elb.core;
+
+import io.gantry.common.check.Check;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Reply.Rejected;
+import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.services.ec2.core.Ec2Change;
+import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.elb.core.ElbState.BalancerRow;
+import java.util.ArrayList;
+import java.util.List;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
+
+/** Stores and deletes balancers, together with their addresses and references. */
+final class BalancerWrites {
+    private BalancerWrites() {}
+
+    static Reply put(Tx tx, Resource<BalancerRow> row) {
+        LoadBalancer balancer = row.model().balancer();
+        if (row.version() == 0) {
+            String address = BalancerAddresses.allocate(tx, row.id());
+            if (address == null) {
+                return BalancerAddresses.EXHAUSTED;
+            }
+            balancer = balancer.toBuilder().dnsName(address).build();
+        }
+        var references = new ArrayList<String>();
+        balancer.availabilityZones()
+                .forEach(zone -> references.add(Ec2State.SUBNETS.reference(zone.subnetId())));
+        balancer.securityGroups()
+                .forEach(group -> references.add(Ec2State.GROUPS.reference(group)));
+        var put =
+                new ResourceCommands.PutResource(
+                        row.withModel(new BalancerRow(balancer, row.model().attributes()))
+                                .withReferences(references));
+        // A change of EC2 stores the default VPC if the balancer is the first to use it.
+        Reply reply =
+                tx.apply(
+                        new Ec2Change(
+                                Ec2Change.revisionOf(tx),
+                                List.of(new Command.Atomic.Step(put)),
+                                List.of()));
+        return reply instanceof Reply.Rejection
+                ? reply
+                : new ResourceCommands.Stored(
+                        Check.present(ElbState.BALANCERS.find(tx, row.id()), row.id()));
+    }
+
+    static Reply delete(Tx tx, String arn) {
+        Resource<BalancerRow> row = ElbState.BALANCERS.find(tx, arn);
+        if (row == null) {
+            return Reply.DONE;
+        }
+        if ("true".equals(row.model().attributes().get(Attributes.DELETION_PROTECTION))) {
+            return new Rejected(
+                    "OperationNotPermitted",
+                    "Load balancer '%s' cannot be deleted because deletion protection is enabled"
+                            .formatted(arn));
+        }
+        for (Resource<?> listener : ElbState.listeners(tx, arn).toList()) {
+            if (ListenerWrites.deleteListener(tx, listener.id()) instanceof Rejected rejected) {
+                return rejected;
+            }
+        }
+        BalancerAddresses.release(tx, arn);
+        return ElbState.BALANCERS.delete(tx, arn);
+    }
+}
