@@ -12,6 +12,7 @@ import io.gantry.control.Modules;
 import io.gantry.control.TestNode;
 import io.gantry.control.services.ecs.api.Story.Call;
 import io.gantry.control.services.ecs.api.Story.Chapter;
+import io.gantry.control.services.ecs.api.instance.AgentModel;
 import io.gantry.control.services.ecs.api.task.SessionApi;
 import java.util.Arrays;
 import java.util.List;
@@ -151,7 +152,10 @@ class ErrorsTest {
                         List.of(
                                 node.logic.ecs(),
                                 new SessionApi(node.logic.ecs().context(), null)));
-        SdkPojo request = Story.model(chapter.call());
+        SdkPojo request =
+                chapter.operation().equals("RegisterContainerInstance")
+                        ? AgentModel.RegisterContainerInstanceRequest.builder()
+                        : Story.model(chapter.call());
         assertThatThrownBy(
                         () ->
                                 rules.check(
