@@ -35,7 +35,8 @@ class NodeTlsTest {
                 .containsExactly(
                         List.of(2, "node.example"),
                         List.of(7, "10.0.0.1"),
-                        List.of(7, "0:0:0:0:0:0:0:1"));
+                        List.of(7, "0:0:0:0:0:0:0:1"),
+                        List.of(2, "node.gantry.internal"));
     }
 
     @Test
