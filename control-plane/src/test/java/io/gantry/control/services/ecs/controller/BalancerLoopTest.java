@@ -1,0 +1,176 @@
+package io.gantry.control.services.ecs.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.model.WorkerId;
+import io.gantry.common.traffic.BalancerNode;
+import io.gantry.common.traffic.TargetReport;
+import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
+import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
+import io.gantry.control.services.elb.core.BalancerNodes;
+import io.gantry.control.services.elb.core.Placement;
+import io.gantry.control.services.elb.core.Targets;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.ec2.model.NetworkInterface;
+import software.amazon.awssdk.services.ec2.model.Subnet;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.Attribute;
+import software.amazon.awssdk.services.ecs.model.Resource;
+import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.Action;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescription;
+
+/** The placement of balancers and the health of their targets, with workers that only register. */
+final class BalancerLoopTest {
+    private final TestNode node = new TestNode();
+    private final EcsClient ecs = node.client(EcsClient.builder());
+    private final Ec2Client ec2 = node.client(Ec2Client.builder(), "eu-west-1", TestNode.ACCOUNT);
+    private final ElasticLoadBalancingV2Client elb =
+            node.client(ElasticLoadBalancingV2Client.builder(), "eu-west-1", TestNode.ACCOUNT);
+    private int workers;
+
+    @Test
+    void aBalancerOfAnotherRegionGetsTwoNodesInDifferentSubnetsWithItsGroups() {
+        List<WorkerId> hosts = List.of(worker(), worker(), worker());
+        LoadBalancer balancer = create();
+        assertThat(balancer.dnsName()).isEqualTo("192.0.2.225");
+        assertThat(nodes()).hasSize(2).extracting(Placement.Node::worker).isSubsetOf(hosts).doesNotHaveDuplicates();
+        assertThat(interfaces()).hasSize(2).extracting(NetworkInterface::subnetId).doesNotHaveDuplicates();
+        assertThat(state()).isEqualTo("provisioning");
+        report(nodes().getFirst(), "port in use");
+        assertThat(state()).isEqualTo("active_impaired");
+        report(nodes().getLast(), null);
+        assertThat(state()).isEqualTo("active");
+
+        String group = ec2.createSecurityGroup(r -> r.groupName("front").description("front")).groupId();
+        elb.setSecurityGroups(r -> r.loadBalancerArn(balancer.loadBalancerArn()).securityGroups(group));
+        pass(1);
+        assertThat(interfaces()).flatExtracting(NetworkInterface::groups).extracting(each -> each.groupId()).containsExactly(group, group);
+
+        elb.deleteLoadBalancer(r -> r.loadBalancerArn(balancer.loadBalancerArn()));
+        assertThat(interfaces()).isEmpty();
+        assertThat(create().dnsName()).isEqualTo("192.0.2.225");
+    }
+
+    @Test
+    void aDisconnectedNodeIsRemovedOnlyAfterItsReplacementServes() {
+        WorkerId lost = worker();
+        worker();
+        create();
+        nodes().forEach(each -> report(each, null));
+        WorkerId spare = worker();
+        disconnect(lost);
+        pass(25);
+        assertThat(placement().nodeOn(spare)).isNull();
+        pass(100);
+        assertThat(placement().nodeOn(lost).retired()).isFalse();
+        report(placement().nodeOn(spare), null);
+        assertThat(placement().nodeOn(lost).retired()).isTrue();
+        assertThat(interfaces()).hasSize(3);
+        pass(31);
+        assertThat(placement().nodeOn(lost)).isNull();
+        assertThat(interfaces()).hasSize(2);
+    }
+
+    @Test
+    void healthChangesWhenTheConnectedNodesAgree() {
+        worker();
+        worker();
+        LoadBalancer balancer = create();
+        String group =
+                elb.createTargetGroup(r -> r.name("web").vpcId(balancer.vpcId()).targetType("ip").protocol("HTTP").port(80))
+                        .targetGroups().getFirst().targetGroupArn();
+        elb.createListener(r -> r.loadBalancerArn(balancer.loadBalancerArn()).protocol("HTTP").port(80)
+                .defaultActions(Action.builder().type("forward").targetGroupArn(group).build()));
+        elb.registerTargets(r -> r.targetGroupArn(group).targets(TargetDescription.builder().id("172.31.0.100").build()));
+        String key = Targets.ofGroup(node.log.state().in(placement().region()), group).findFirst().orElseThrow().registrationKey();
+        var healthy = new TargetReport(key, true, null, null);
+        var unhealthy = new TargetReport(key, false, "Target.Timeout", "Request timed out");
+        Placement.Node one = nodes().getFirst();
+        Placement.Node other = nodes().getLast();
+
+        report(other, null);
+        report(one, null, healthy);
+        assertThat(health(group)).isEqualTo("initial");
+        report(other, null, healthy);
+        assertThat(health(group)).isEqualTo("healthy");
+        report(one, null, unhealthy);
+        assertThat(health(group)).isEqualTo("healthy");
+        disconnect(other.worker());
+        pass(1);
+        assertThat(health(group)).isEqualTo("unhealthy");
+    }
+
+    private WorkerId worker() {
+        ecs.createCluster(r -> r.clusterName("default"));
+        String arn =
+                ecs.registerContainerInstance(r -> r.cluster("default")
+                                .totalResources(resource("CPU"), resource("MEMORY"))
+                                .attributes(
+                                        attribute(VpcNetwork.TUNNEL_ATTRIBUTE, "192.0.2." + ++workers + ":8703"),
+                                        attribute(BalancerNode.RANGE_ATTRIBUTE, "192.0.2.224/28")))
+                        .containerInstance().containerInstanceArn();
+        WorkerId id = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
+        node.submit(new ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null)));
+        pass(1);
+        return id;
+    }
+
+    private static Resource resource(String name) {
+        return Resource.builder().name(name).type("INTEGER").integerValue(1024).build();
+    }
+
+    private static Attribute attribute(String name, String value) {
+        return Attribute.builder().name(name).value(value).build();
+    }
+
+    private void disconnect(WorkerId id) {
+        node.submit(new DisconnectWorker(id, node.log.ecs().workers().get(id).session()));
+    }
+
+    /** Advances the time, with heartbeats for the connected workers. */
+    private void pass(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            node.log.ecs().workers().forEach((id, worker) ->
+                    node.context.live().heartbeats(Map.of(id, new Heartbeat(worker.session(), "n1", node.time.nowMillis()))));
+            node.time.advance(Duration.ofSeconds(1));
+        }
+    }
+
+    private LoadBalancer create() {
+        List<String> subnets = ec2.describeSubnets().subnets().stream().map(Subnet::subnetId).limit(2).toList();
+        LoadBalancer balancer = elb.createLoadBalancer(r -> r.name("shop").subnets(subnets)).loadBalancers().getFirst();
+        pass(1);
+        return balancer;
+    }
+
+    private void report(Placement.Node from, String error, TargetReport... targets) {
+        node.submit(new Command.Within(placement().region(), new BalancerNodes.ReportNode(from.id(), error, List.of(targets), List.of())));
+        pass(1);
+    }
+
+    private Placement placement() {
+        return BalancerNodes.placements(node.log.state()).findFirst().orElseThrow();
+    }
+
+    private List<Placement.Node> nodes() {
+        return placement().nodes();
+    }
+
+    private List<NetworkInterface> interfaces() {
+        return ec2.describeNetworkInterfaces().networkInterfaces();
+    }
+
+    private String state() {
+        return elb.describeLoadBalancers().loadBalancers().getFirst().state().codeAsString();
+    }
+
+    private String health(String group) {
+        return elb.describeTargetHealth(r -> r.targetGroupArn(group)).targetHealthDescriptions().getFirst().targetHealth().stateAsString();
+    }
+}
