@@ -1,5 +1,6 @@
 package io.gantry.control.services.elb.api;
 
+import io.gantry.control.services.elb.core.BalancerNodes;
 import static io.gantry.control.services.elb.api.ElbRequests.require;
 import static io.gantry.control.services.elb.core.ElbState.BALANCERS;
 
@@ -76,7 +77,7 @@ final class LoadBalancers {
                             context,
                             () -> Resource.of(arn, model).withTags(ElbTags.toMap(request.tags())));
         }
-        return CreateLoadBalancerResponse.builder().loadBalancers(described(row)).build();
+        return CreateLoadBalancerResponse.builder().loadBalancers(described(context, row)).build();
     }
 
     /** The resource part of a new balancer's ARN, up to its id. */
@@ -208,11 +209,11 @@ final class LoadBalancers {
         return ids.stream().distinct().toList();
     }
 
-    private static LoadBalancer described(Resource<BalancerRow> row) {
+    private static LoadBalancer described(RequestContext context, Resource<BalancerRow> row) {
         return row.model().balancer().toBuilder()
                 .createdTime(Instant.ofEpochMilli(row.createdAtMillis()))
                 .canonicalHostedZoneId(HOSTED_ZONE_ID)
-                .state(state -> state.code(LoadBalancerStateEnum.ACTIVE))
+                .state(BalancerNodes.state(context.state(), row.id()))
                 .build();
     }
 
@@ -225,7 +226,7 @@ final class LoadBalancers {
                                 context, BALANCERS, request.loadBalancerArns(), request.names()),
                         Resource::id);
         return DescribeLoadBalancersResponse.builder()
-                .loadBalancers(page.rows().stream().map(LoadBalancers::described).toList())
+                .loadBalancers(page.rows().stream().map(row -> described(context, row)).toList())
                 .nextMarker(page.nextToken())
                 .build();
     }

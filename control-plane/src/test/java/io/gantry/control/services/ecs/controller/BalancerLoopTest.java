@@ -1,5 +1,10 @@
 package io.gantry.control.services.ecs.controller;
 
+import io.gantry.control.kernel.live.LiveStore;
+import io.gantry.control.TestNode;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.VpcNetwork;
@@ -137,7 +142,7 @@ final class BalancerLoopTest {
     private void pass(int seconds) {
         for (int second = 0; second < seconds; second++) {
             node.log.ecs().workers().forEach((id, worker) ->
-                    node.context.live().heartbeats(Map.of(id, new Heartbeat(worker.session(), "n1", node.time.nowMillis()))));
+                    node.context.live().heartbeats(Map.of(id, new LiveStore.Heartbeat(worker.session(), "n1", node.time.nowMillis()))));
             node.time.advance(Duration.ofSeconds(1));
         }
     }
