@@ -88,6 +88,7 @@ prepare_bench() {
             ;;
         start)
             require_engine
+            require_commands keepalived:keepalived
             start_dockerd
             ;;
         network)

@@ -35,7 +35,7 @@ class LoadBalancersTest {
                 elb.describeLoadBalancers(r -> r.names("web")).loadBalancers().getFirst();
         assertThat(found.dnsName()).isEqualTo("127.77.0.1");
         assertThat(found.state().codeAsString()).isEqualTo("provisioning");
-assertThat(found.state().reason()).contains("balancer-range");
+        assertThat(found.state().reason()).contains("balancer-range");
         assertThat(found.availabilityZones())
                 .extracting(AvailabilityZone::zoneName)
                 .containsExactly("us-east-1a", "us-east-1b");

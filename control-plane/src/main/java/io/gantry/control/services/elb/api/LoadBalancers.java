@@ -1,6 +1,5 @@
 package io.gantry.control.services.elb.api;
 
-import io.gantry.control.services.elb.core.BalancerNodes;
 import static io.gantry.control.services.elb.api.ElbRequests.require;
 import static io.gantry.control.services.elb.core.ElbState.BALANCERS;
 
@@ -12,6 +11,7 @@ import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.VpcRows;
+import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.ElbCommands;
 import io.gantry.control.services.elb.core.ElbState.BalancerRow;
 import java.time.Instant;
@@ -33,7 +33,6 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeLoad
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.IpAddressType;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerSchemeEnum;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerStateEnum;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerTypeEnum;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.SetIpAddressTypeRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.SetIpAddressTypeResponse;

@@ -1,23 +1,23 @@
 package io.gantry.control.services.ecs.controller;
 
-import io.gantry.control.kernel.live.LiveStore;
-import io.gantry.control.TestNode;
-import io.gantry.control.kernel.state.Command;
-import io.gantry.control.services.ecs.core.state.Worker;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.TargetReport;
+import io.gantry.control.TestNode;
+import io.gantry.control.kernel.live.LiveStore;
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
+import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.Placement;
 import io.gantry.control.services.elb.core.Targets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.NetworkInterface;
@@ -44,18 +44,30 @@ final class BalancerLoopTest {
         List<WorkerId> hosts = List.of(worker(), worker(), worker());
         LoadBalancer balancer = create();
         assertThat(balancer.dnsName()).isEqualTo("192.0.2.225");
-        assertThat(nodes()).hasSize(2).extracting(Placement.Node::worker).isSubsetOf(hosts).doesNotHaveDuplicates();
-        assertThat(interfaces()).hasSize(2).extracting(NetworkInterface::subnetId).doesNotHaveDuplicates();
+        assertThat(nodes())
+                .hasSize(2)
+                .extracting(Placement.Node::worker)
+                .isSubsetOf(hosts)
+                .doesNotHaveDuplicates();
+        assertThat(interfaces())
+                .hasSize(2)
+                .extracting(NetworkInterface::subnetId)
+                .doesNotHaveDuplicates();
         assertThat(state()).isEqualTo("provisioning");
         report(nodes().getFirst(), "port in use");
         assertThat(state()).isEqualTo("active_impaired");
         report(nodes().getLast(), null);
         assertThat(state()).isEqualTo("active");
 
-        String group = ec2.createSecurityGroup(r -> r.groupName("front").description("front")).groupId();
-        elb.setSecurityGroups(r -> r.loadBalancerArn(balancer.loadBalancerArn()).securityGroups(group));
+        String group =
+                ec2.createSecurityGroup(r -> r.groupName("front").description("front")).groupId();
+        elb.setSecurityGroups(
+                r -> r.loadBalancerArn(balancer.loadBalancerArn()).securityGroups(group));
         pass(1);
-        assertThat(interfaces()).flatExtracting(NetworkInterface::groups).extracting(each -> each.groupId()).containsExactly(group, group);
+        assertThat(interfaces())
+                .flatExtracting(NetworkInterface::groups)
+                .extracting(each -> each.groupId())
+                .containsExactly(group, group);
 
         elb.deleteLoadBalancer(r -> r.loadBalancerArn(balancer.loadBalancerArn()));
         assertThat(interfaces()).isEmpty();
@@ -88,12 +100,35 @@ final class BalancerLoopTest {
         worker();
         LoadBalancer balancer = create();
         String group =
-                elb.createTargetGroup(r -> r.name("web").vpcId(balancer.vpcId()).targetType("ip").protocol("HTTP").port(80))
-                        .targetGroups().getFirst().targetGroupArn();
-        elb.createListener(r -> r.loadBalancerArn(balancer.loadBalancerArn()).protocol("HTTP").port(80)
-                .defaultActions(Action.builder().type("forward").targetGroupArn(group).build()));
-        elb.registerTargets(r -> r.targetGroupArn(group).targets(TargetDescription.builder().id("172.31.0.100").build()));
-        String key = Targets.ofGroup(node.log.state().in(placement().region()), group).findFirst().orElseThrow().registrationKey();
+                elb.createTargetGroup(
+                                r ->
+                                        r.name("web")
+                                                .vpcId(balancer.vpcId())
+                                                .targetType("ip")
+                                                .protocol("HTTP")
+                                                .port(80))
+                        .targetGroups()
+                        .getFirst()
+                        .targetGroupArn();
+        elb.createListener(
+                r ->
+                        r.loadBalancerArn(balancer.loadBalancerArn())
+                                .protocol("HTTP")
+                                .port(80)
+                                .defaultActions(
+                                        Action.builder()
+                                                .type("forward")
+                                                .targetGroupArn(group)
+                                                .build()));
+        elb.registerTargets(
+                r ->
+                        r.targetGroupArn(group)
+                                .targets(TargetDescription.builder().id("172.31.0.100").build()));
+        String key =
+                Targets.ofGroup(node.log.state().in(placement().region()), group)
+                        .findFirst()
+                        .orElseThrow()
+                        .registrationKey();
         var healthy = new TargetReport(key, true, null, null);
         var unhealthy = new TargetReport(key, false, "Target.Timeout", "Request timed out");
         Placement.Node one = nodes().getFirst();
@@ -114,12 +149,19 @@ final class BalancerLoopTest {
     private WorkerId worker() {
         ecs.createCluster(r -> r.clusterName("default"));
         String arn =
-                ecs.registerContainerInstance(r -> r.cluster("default")
-                                .totalResources(resource("CPU"), resource("MEMORY"))
-                                .attributes(
-                                        attribute(VpcNetwork.TUNNEL_ATTRIBUTE, "192.0.2." + ++workers + ":8703"),
-                                        attribute(BalancerNode.RANGE_ATTRIBUTE, "192.0.2.224/28")))
-                        .containerInstance().containerInstanceArn();
+                ecs.registerContainerInstance(
+                                r ->
+                                        r.cluster("default")
+                                                .totalResources(resource("CPU"), resource("MEMORY"))
+                                                .attributes(
+                                                        attribute(
+                                                                VpcNetwork.TUNNEL_ATTRIBUTE,
+                                                                "192.0.2." + ++workers + ":8703"),
+                                                        attribute(
+                                                                BalancerNode.RANGE_ATTRIBUTE,
+                                                                "192.0.2.224/28")))
+                        .containerInstance()
+                        .containerInstanceArn();
         WorkerId id = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
         node.submit(new ConnectWorker(id, "n1", new Worker.AgentVersion(null, null, null)));
         pass(1);
@@ -141,21 +183,41 @@ final class BalancerLoopTest {
     /** Advances the time, with heartbeats for the connected workers. */
     private void pass(int seconds) {
         for (int second = 0; second < seconds; second++) {
-            node.log.ecs().workers().forEach((id, worker) ->
-                    node.context.live().heartbeats(Map.of(id, new LiveStore.Heartbeat(worker.session(), "n1", node.time.nowMillis()))));
+            node.log
+                    .ecs()
+                    .workers()
+                    .forEach(
+                            (id, worker) ->
+                                    node.context
+                                            .live()
+                                            .heartbeats(
+                                                    Map.of(
+                                                            id,
+                                                            new LiveStore.Heartbeat(
+                                                                    worker.session(),
+                                                                    "n1",
+                                                                    node.time.nowMillis()))));
             node.time.advance(Duration.ofSeconds(1));
         }
     }
 
     private LoadBalancer create() {
-        List<String> subnets = ec2.describeSubnets().subnets().stream().map(Subnet::subnetId).limit(2).toList();
-        LoadBalancer balancer = elb.createLoadBalancer(r -> r.name("shop").subnets(subnets)).loadBalancers().getFirst();
+        List<String> subnets =
+                ec2.describeSubnets().subnets().stream().map(Subnet::subnetId).limit(2).toList();
+        LoadBalancer balancer =
+                elb.createLoadBalancer(r -> r.name("shop").subnets(subnets))
+                        .loadBalancers()
+                        .getFirst();
         pass(1);
         return balancer;
     }
 
     private void report(Placement.Node from, String error, TargetReport... targets) {
-        node.submit(new Command.Within(placement().region(), new BalancerNodes.ReportNode(from.id(), error, List.of(targets), List.of())));
+        node.submit(
+                new Command.Within(
+                        placement().region(),
+                        new BalancerNodes.ReportNode(
+                                from.id(), error, List.of(targets), List.of())));
         pass(1);
     }
 
@@ -176,6 +238,10 @@ final class BalancerLoopTest {
     }
 
     private String health(String group) {
-        return elb.describeTargetHealth(r -> r.targetGroupArn(group)).targetHealthDescriptions().getFirst().targetHealth().stateAsString();
+        return elb.describeTargetHealth(r -> r.targetGroupArn(group))
+                .targetHealthDescriptions()
+                .getFirst()
+                .targetHealth()
+                .stateAsString();
     }
 }
