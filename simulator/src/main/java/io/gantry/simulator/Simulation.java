@@ -1,5 +1,6 @@
 package io.gantry.simulator;
 
+import io.gantry.simulator.rule.Broken;
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.raft.ReplicatedState.Applied;
@@ -108,6 +109,11 @@ public final class Simulation {
         public void container(String worker, ContainerKey container, boolean runs) {
             checks.container(worker, container, runs);
         }
+
+@Override
+public void toldToStop(String task) {
+try { checks.toldToStop(task); } catch (Broken broken) { bug(broken); }
+}
     }
 
     private void note(String line) {

@@ -38,7 +38,7 @@ public final class Checks {
         invariants.add(new ExitCodesAreKept());
         invariants.add(new EndedTasksStay());
         invariants.add(new CallsStartOnce());
-        invariants.add(new AddressesAreUnique());
+        invariants.add(new AddressesAreUnique()); invariants.add(new TargetsDrainFirst());
     }
 
     /** A node has applied an entry. */
@@ -62,7 +62,9 @@ public final class Checks {
         each(invariant -> invariant.container(worker, container, runs));
     }
 
-    public void settled(World world) {
+    public void toldToStop(String task) { each(invariant -> invariant.toldToStop(task)); }
+
+public void settled(World world) {
         each(invariant -> invariant.settled(world));
     }
 

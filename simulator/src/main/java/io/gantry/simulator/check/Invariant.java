@@ -16,6 +16,9 @@ public interface Invariant {
     /** A container runs, or does not any more. */
     default void container(String worker, ContainerKey container, boolean runs) {}
 
-    /** Everything has been mended, and there was time enough for all to be well again. */
+    /** An agent is told to stop a task, by its id. */
+default void toldToStop(String task) {}
+
+/** Everything has been mended, and there was time enough for all to be well again. */
     default void settled(World world) {}
 }

@@ -1,5 +1,6 @@
 package io.gantry.simulator.forecast;
 
+import io.gantry.simulator.node.TargetChecks;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -109,7 +110,8 @@ public final class Forecast {
     /** Only machines that were connected are there; the others stay away. */
     private void begin() {
         world.nodes().forEach(ControlNode::start);
-        var inheritance = new Inheritance(from);
+        TargetChecks.start(world);
+var inheritance = new Inheritance(from);
         from.workers()
                 .values()
                 .filter(Worker::connected)

@@ -1,5 +1,7 @@
 package io.gantry.simulator.forecast;
 
+import io.gantry.control.services.elb.core.Targets;
+import io.gantry.control.services.elb.core.TargetRow;
 import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.raft.ReplicatedState.Applied;
 import io.gantry.control.kernel.state.Command;
@@ -168,7 +170,7 @@ final class Watch implements World.Observer {
 
     /** Whether all services have what they want, and no task has changed for a while. */
     boolean isQuiet(long nowNanos, Duration quiet) {
-        return nowNanos - changedNanos >= quiet.toNanos()
+        return nowNanos - changedNanos >= quiet.toNanos() && state.state().get(Targets.TABLE).values().noneMatch(target -> target.health() == TargetRow.Health.DRAINING)
                 && accounts.values().stream().allMatch(Account::isWhole);
     }
 

@@ -59,7 +59,7 @@ final class Definitions {
         }
         boolean awsvpc = Subnets.usesAwsvpc(family);
         int port = random.nextInt(8) == 0 ? 8_000 + random.nextInt(4) : 0;
-        if (port > 0 || random.nextBoolean()) {
+        if (port > 0 || random.nextBoolean() || !Balancers.of(family).isEmpty()) {
             container.portMappings(
                     PortMapping.builder().containerPort(80).hostPort(awsvpc ? 80 : port).build());
         }

@@ -101,7 +101,7 @@ final class ServiceWork {
                 CreateServiceRequest.builder()
                         .cluster(all.cluster())
                         .serviceName(name)
-                        .networkConfiguration(Subnets.of(name))
+                        .networkConfiguration(Subnets.of(name)).loadBalancers(Balancers.of(name))
                         .taskDefinition(name)
                         .desiredCount(desired)
                         .deploymentConfiguration(Wishes.ofDeployments(random))

@@ -1,5 +1,6 @@
 package io.gantry.simulator.load;
 
+import io.gantry.simulator.node.TargetChecks;
 import io.gantry.simulator.check.AnswersAgree;
 import io.gantry.simulator.check.PromisesAreKept;
 import io.gantry.simulator.node.World;
@@ -44,7 +45,7 @@ public final class Users {
     }
 
     public void begin() {
-        Subnets.create(world);
+        Subnets.create(world); Balancers.create(world); TargetChecks.start(world);
         users.forEach(User::begin);
         poolUsers.forEach(PoolUser::begin);
     }
