@@ -3,7 +3,6 @@ package io.gantry.control.services.elb.core;
 import io.gantry.common.check.Check;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.Changes;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Deadline;
 import io.gantry.control.kernel.state.Present;
@@ -33,9 +32,6 @@ public final class Targets {
 
     /** Stores what the data planes of a balancer agree on. */
     public record ReportHealth(List<TargetReport> reports) implements Command {}
-
-    /** Announces that a target of a task changed its health or was removed. */
-    public record OwnerChanged(String owner) implements Changes.Hint {}
 
     enum Expiry implements Deadline.Kind {
         END_TARGET_DRAIN
@@ -104,7 +100,7 @@ public final class Targets {
     /** Stops new requests to a target, and removes it after its group's deregistration delay. */
     public static void drain(Tx tx, TargetRow target) {
         if (target.health() != Health.DRAINING) {
-            put(tx, target.with(Health.DRAINING, null, null, tx.nowMillis()));
+            tx.put(TABLE, target.with(Health.DRAINING, null, null, tx.nowMillis()));
             tx.schedule(
                     tx.nowMillis() + delayMillis(tx, target.groupArn()),
                     Expiry.END_TARGET_DRAIN,
@@ -115,7 +111,6 @@ public final class Targets {
     /** Removes a target at once, as when its task has stopped or its group is deleted. */
     public static void remove(Tx tx, TargetRow target) {
         tx.remove(TABLE, target.key());
-        announce(tx, target);
     }
 
     /** At least a second, so that data planes learn of the drain before the target is stopped. */
@@ -138,7 +133,7 @@ public final class Targets {
             TargetRow target = find(tx, report.key());
             if (target != null && target.health() != Health.DRAINING) {
                 Health health = report.healthy() ? Health.HEALTHY : Health.UNHEALTHY;
-                put(tx, target.with(health, report.reason(), report.description(), tx.nowMillis()));
+                tx.put(TABLE, target.with(health, report.reason(), report.description(), tx.nowMillis()));
             }
         }
         return Reply.DONE;
@@ -154,16 +149,5 @@ public final class Targets {
                         registrationKey.substring(
                                 0, Math.max(0, registrationKey.lastIndexOf(' '))));
         return target != null && target.registrationKey().equals(registrationKey) ? target : null;
-    }
-
-    private static void put(Tx tx, TargetRow target) {
-        tx.put(TABLE, target);
-        announce(tx, target);
-    }
-
-    private static void announce(Tx tx, TargetRow target) {
-        if (target.owner() != null) {
-            tx.announce(new OwnerChanged(target.owner()));
-        }
     }
 }
