@@ -1,6 +1,5 @@
 package io.gantry.simulator;
 
-import io.gantry.simulator.rule.Broken;
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.raft.ReplicatedState.Applied;
@@ -16,6 +15,7 @@ import io.gantry.simulator.load.Users;
 import io.gantry.simulator.node.ControlNode;
 import io.gantry.simulator.node.WorkerMachine;
 import io.gantry.simulator.node.World;
+import io.gantry.simulator.rule.Broken;
 import io.gantry.simulator.time.Agenda;
 import io.gantry.worker.core.ContainerKey;
 import java.nio.charset.StandardCharsets;
@@ -110,10 +110,14 @@ public final class Simulation {
             checks.container(worker, container, runs);
         }
 
-@Override
-public void toldToStop(String task) {
-try { checks.toldToStop(task); } catch (Broken broken) { bug(broken); }
-}
+        @Override
+        public void toldToStop(String task) {
+            try {
+                checks.toldToStop(task);
+            } catch (Broken broken) {
+                bug(broken);
+            }
+        }
     }
 
     private void note(String line) {

@@ -38,7 +38,8 @@ public final class Checks {
         invariants.add(new ExitCodesAreKept());
         invariants.add(new EndedTasksStay());
         invariants.add(new CallsStartOnce());
-        invariants.add(new AddressesAreUnique()); invariants.add(new TargetsDrainFirst());
+        invariants.add(new AddressesAreUnique());
+        invariants.add(new TargetsDrainFirst());
     }
 
     /** A node has applied an entry. */
@@ -62,9 +63,11 @@ public final class Checks {
         each(invariant -> invariant.container(worker, container, runs));
     }
 
-    public void toldToStop(String task) { each(invariant -> invariant.toldToStop(task)); }
+    public void toldToStop(String task) {
+        each(invariant -> invariant.toldToStop(task));
+    }
 
-public void settled(World world) {
+    public void settled(World world) {
         each(invariant -> invariant.settled(world));
     }
 

@@ -1,13 +1,13 @@
 package io.gantry.simulator.check;
 
-import io.gantry.control.services.elb.core.Targets;
-import io.gantry.control.services.elb.core.TargetRow;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Health;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import io.gantry.control.services.elb.core.TargetRow;
+import io.gantry.control.services.elb.core.Targets;
 import java.util.function.Predicate;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 
@@ -40,13 +40,19 @@ record DescribedService(ClusterState state, Service service, long nowMillis) {
         if (task.last() != Status.RUNNING || task.desired() != Status.RUNNING) {
             return false;
         }
-        if (!hasHealthCheck(task)) { return nowMillis - task.times().startedAt() >= UNCHECKED_HEALTHY_MILLIS; }
-return (!hasContainerCheck(task) || task.health() == Health.HEALTHY)
-&& Targets.ofOwner(state.state(), task.id().toString()).allMatch(target -> target.health() == TargetRow.Health.HEALTHY); }
+        if (!hasHealthCheck(task)) {
+            return nowMillis - task.times().startedAt() >= UNCHECKED_HEALTHY_MILLIS;
+        }
+        return (!hasContainerCheck(task) || task.health() == Health.HEALTHY)
+                && Targets.ofOwner(state.state(), task.id().toString())
+                        .allMatch(target -> target.health() == TargetRow.Health.HEALTHY);
+    }
 
-boolean hasHealthCheck(Task task) { return hasContainerCheck(task) || !service.spec().loadBalancers().isEmpty(); }
+    boolean hasHealthCheck(Task task) {
+        return hasContainerCheck(task) || !service.spec().loadBalancers().isEmpty();
+    }
 
-private boolean hasContainerCheck(Task task) {
+    private boolean hasContainerCheck(Task task) {
         TaskDefinitionRow row = state.taskDefinitions().get(task.taskDefinition());
         return row != null
                 && row.definition().containerDefinitions().stream()

@@ -17,8 +17,8 @@ public interface Invariant {
     default void container(String worker, ContainerKey container, boolean runs) {}
 
     /** An agent is told to stop a task, by its id. */
-default void toldToStop(String task) {}
+    default void toldToStop(String task) {}
 
-/** Everything has been mended, and there was time enough for all to be well again. */
+    /** Everything has been mended, and there was time enough for all to be well again. */
     default void settled(World world) {}
 }

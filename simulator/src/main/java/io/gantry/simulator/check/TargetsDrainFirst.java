@@ -2,7 +2,6 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
-import io.gantry.control.services.elb.core.TargetRow;
 import io.gantry.control.services.elb.core.Targets;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,16 +15,29 @@ final class TargetsDrainFirst implements Invariant {
 
     @Override
     public void applied(Step step) {
-        owners = step.after().state().get(Targets.TABLE).values().map(target -> String.valueOf(target.owner())).collect(Collectors.toSet());
-        step.forEachTask((_, now) -> {
-            if (now != null && (!now.alive() || now.lost())) {
-                unless(!owners.contains(now.id().toString()), "task %s has ended or is lost, and keeps its target", now.id());
-            }
-        });
+        owners =
+                step.after()
+                        .state()
+                        .get(Targets.TABLE)
+                        .values()
+                        .map(target -> String.valueOf(target.owner()))
+                        .collect(Collectors.toSet());
+        step.forEachTask(
+                (_, now) -> {
+                    if (now != null && (!now.alive() || now.lost())) {
+                        unless(
+                                !owners.contains(now.id().toString()),
+                                "task %s has ended or is lost, and keeps its target",
+                                now.id());
+                    }
+                });
     }
 
     @Override
     public void toldToStop(String task) {
-        unless(!owners.contains(task), "the agent is told to stop task %s, which still has a target", task);
+        unless(
+                !owners.contains(task),
+                "the agent is told to stop task %s, which still has a target",
+                task);
     }
 }

@@ -1,6 +1,5 @@
 package io.gantry.simulator.forecast;
 
-import io.gantry.simulator.node.TargetChecks;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -10,6 +9,7 @@ import io.gantry.simulator.load.Client;
 import io.gantry.simulator.log.LogNode;
 import io.gantry.simulator.node.Beginning;
 import io.gantry.simulator.node.ControlNode;
+import io.gantry.simulator.node.TargetChecks;
 import io.gantry.simulator.node.WorkerMachine;
 import io.gantry.simulator.node.World;
 import io.gantry.simulator.time.Agenda;
@@ -111,7 +111,7 @@ public final class Forecast {
     private void begin() {
         world.nodes().forEach(ControlNode::start);
         TargetChecks.start(world);
-var inheritance = new Inheritance(from);
+        var inheritance = new Inheritance(from);
         from.workers()
                 .values()
                 .filter(Worker::connected)

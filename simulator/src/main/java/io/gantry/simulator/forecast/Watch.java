@@ -1,7 +1,5 @@
 package io.gantry.simulator.forecast;
 
-import io.gantry.control.services.elb.core.Targets;
-import io.gantry.control.services.elb.core.TargetRow;
 import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.raft.ReplicatedState.Applied;
 import io.gantry.control.kernel.state.Command;
@@ -11,6 +9,8 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
+import io.gantry.control.services.elb.core.TargetRow;
+import io.gantry.control.services.elb.core.Targets;
 import io.gantry.simulator.check.Step;
 import io.gantry.simulator.node.World;
 import io.gantry.worker.core.ContainerKey;
@@ -170,7 +170,11 @@ final class Watch implements World.Observer {
 
     /** Whether all services have what they want, and no task has changed for a while. */
     boolean isQuiet(long nowNanos, Duration quiet) {
-        return nowNanos - changedNanos >= quiet.toNanos() && state.state().get(Targets.TABLE).values().noneMatch(target -> target.health() == TargetRow.Health.DRAINING)
+        return nowNanos - changedNanos >= quiet.toNanos()
+                && state.state()
+                        .get(Targets.TABLE)
+                        .values()
+                        .noneMatch(target -> target.health() == TargetRow.Health.DRAINING)
                 && accounts.values().stream().allMatch(Account::isWhole);
     }
 

@@ -1,13 +1,12 @@
 package io.gantry.simulator.load;
 
-import io.gantry.control.services.ec2.core.DefaultVpc;
-import io.gantry.simulator.log.LogNode;
-import io.gantry.simulator.node.World;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
-import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.simulator.log.LogNode;
+import io.gantry.simulator.node.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +31,16 @@ final class Balancers {
 
     static List<LoadBalancer> of(String service) {
         return service.equals(SERVICE)
-                ? List.of(LoadBalancer.builder().targetGroupArn(BLUE).containerName("main").containerPort(80)
-                        .advancedConfiguration(a -> a.alternateTargetGroupArn(GREEN).productionListenerRule(LISTENER)).build())
+                ? List.of(
+                        LoadBalancer.builder()
+                                .targetGroupArn(BLUE)
+                                .containerName("main")
+                                .containerPort(80)
+                                .advancedConfiguration(
+                                        a ->
+                                                a.alternateTargetGroupArn(GREEN)
+                                                        .productionListenerRule(LISTENER))
+                                .build())
                 : List.of();
     }
 
@@ -47,32 +54,62 @@ final class Balancers {
             if (state.realm() != null && state.level() >= 2 && node.role().leading()) {
                 String vpc = DefaultVpc.id(state);
                 Stream.of(balancer(vpc), group(BLUE, vpc), group(GREEN, vpc), listener())
-                        .forEach(row -> {
-                            var _ = node.submit(new ResourceCommands.PutResource(row));
-                        });
+                        .forEach(
+                                row -> {
+                                    var _ = node.submit(new ResourceCommands.PutResource(row));
+                                });
             }
         }
         world.agenda().after(RETRY_NANOS, () -> create(world));
     }
 
     private static Resource<?> balancer(String vpc) {
-        var balancer = software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer.builder()
-                .loadBalancerArn(BALANCER).loadBalancerName("web").vpcId(vpc).build();
+        var balancer =
+                software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer.builder()
+                        .loadBalancerArn(BALANCER)
+                        .loadBalancerName("web")
+                        .vpcId(vpc)
+                        .build();
         return Resource.of(BALANCER, new ElbState.BalancerRow(balancer, Map.of()));
     }
 
     private static Resource<?> group(String arn, String vpc) {
-        var group = TargetGroup.builder().targetGroupArn(arn).targetGroupName(arn.split("/", -1)[1]).vpcId(vpc)
-                .protocol("HTTP").protocolVersion("HTTP1").targetType("ip")
-                .healthCheckIntervalSeconds(5).unhealthyThresholdCount(2).build();
-        return Resource.of(arn, new ElbState.GroupRow(group, Map.of("deregistration_delay.timeout_seconds", "10")));
+        var group =
+                TargetGroup.builder()
+                        .targetGroupArn(arn)
+                        .targetGroupName(arn.split("/", -1)[1])
+                        .vpcId(vpc)
+                        .protocol("HTTP")
+                        .protocolVersion("HTTP1")
+                        .targetType("ip")
+                        .healthCheckIntervalSeconds(5)
+                        .unhealthyThresholdCount(2)
+                        .build();
+        return Resource.of(
+                arn,
+                new ElbState.GroupRow(group, Map.of("deregistration_delay.timeout_seconds", "10")));
     }
 
     private static Resource<?> listener() {
         var blue = TargetGroupTuple.builder().targetGroupArn(BLUE).weight(1).build();
-        var listener = Listener.builder().listenerArn(LISTENER).loadBalancerArn(BALANCER).port(80).protocol("HTTP")
-                .defaultActions(Action.builder().type("forward").forwardConfig(f -> f.targetGroups(blue)).build()).build();
+        var listener =
+                Listener.builder()
+                        .listenerArn(LISTENER)
+                        .loadBalancerArn(BALANCER)
+                        .port(80)
+                        .protocol("HTTP")
+                        .defaultActions(
+                                Action.builder()
+                                        .type("forward")
+                                        .forwardConfig(f -> f.targetGroups(blue))
+                                        .build())
+                        .build();
         return Resource.of(LISTENER, new ElbState.ListenerRow(listener, Map.of(), List.of()))
-                .withReferences(Stream.of(ElbState.BALANCERS.reference(BALANCER), ElbState.GROUPS.reference(BLUE), ElbState.GROUPS.reference(GREEN)).toList());
+                .withReferences(
+                        Stream.of(
+                                        ElbState.BALANCERS.reference(BALANCER),
+                                        ElbState.GROUPS.reference(BLUE),
+                                        ElbState.GROUPS.reference(GREEN))
+                                .toList());
     }
 }

@@ -1,8 +1,8 @@
 package io.gantry.simulator.load;
 
-import io.gantry.simulator.node.TargetChecks;
 import io.gantry.simulator.check.AnswersAgree;
 import io.gantry.simulator.check.PromisesAreKept;
+import io.gantry.simulator.node.TargetChecks;
 import io.gantry.simulator.node.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,9 @@ public final class Users {
     }
 
     public void begin() {
-        Subnets.create(world); Balancers.create(world); TargetChecks.start(world);
+        Subnets.create(world);
+        Balancers.create(world);
+        TargetChecks.start(world);
         users.forEach(User::begin);
         poolUsers.forEach(PoolUser::begin);
     }

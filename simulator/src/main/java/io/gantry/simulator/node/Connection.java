@@ -1,6 +1,5 @@
 package io.gantry.simulator.node;
 
-import java.util.List;
 import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.MalformedMessageException;
@@ -22,6 +21,7 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -156,17 +156,26 @@ final class Connection implements Socket {
 
         @Override
         public void send(AcsMessage message) {
-            stops(message).forEach(arn -> world.observer().toldToStop(arn.substring(arn.lastIndexOf('/') + 1)));
-toClient(AcsCodec.encode(message));
+            stops(message)
+                    .forEach(
+                            arn ->
+                                    world.observer()
+                                            .toldToStop(arn.substring(arn.lastIndexOf('/') + 1)));
+            toClient(AcsCodec.encode(message));
         }
 
-private static List<String> stops(AcsMessage message) {
-return switch (message) {
-case AcsMessage.PayloadMessage payload -> payload.tasks().stream().filter(task -> "STOPPED".equals(task.desiredStatus())).map(task -> task.arn()).toList();
-case AcsMessage.TaskStopVerificationAck ack -> ack.stopTasks().stream().map(task -> task.taskArn()).toList();
-default -> List.of();
-};
-}
+        private static List<String> stops(AcsMessage message) {
+            return switch (message) {
+                case AcsMessage.PayloadMessage payload ->
+                        payload.tasks().stream()
+                                .filter(task -> "STOPPED".equals(task.desiredStatus()))
+                                .map(task -> task.arn())
+                                .toList();
+                case AcsMessage.TaskStopVerificationAck ack ->
+                        ack.stopTasks().stream().map(task -> task.taskArn()).toList();
+                default -> List.of();
+            };
+        }
 
         @Override
         public boolean writable() {

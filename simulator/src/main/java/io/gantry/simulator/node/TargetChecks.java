@@ -1,13 +1,13 @@
 package io.gantry.simulator.node;
 
 import io.gantry.common.check.Check;
-import io.gantry.simulator.log.LogNode;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.TargetRow;
 import io.gantry.control.services.elb.core.TargetRow.Health;
 import io.gantry.control.services.elb.core.Targets;
+import io.gantry.simulator.log.LogNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,7 +44,12 @@ public final class TargetChecks {
     private void check(LogNode leader) {
         State state = leader.state();
         Set<String> running = new HashSet<>();
-        world.workers().forEach(machine -> machine.running().values().forEach(each -> running.add(each.taskId())));
+        world.workers()
+                .forEach(
+                        machine ->
+                                machine.running()
+                                        .values()
+                                        .forEach(each -> running.add(each.taskId())));
         var reports = new ArrayList<TargetReport>();
         var stillFailing = new HashMap<String, Integer>();
         for (TargetRow target : state.get(Targets.TABLE).values().toList()) {
@@ -60,7 +65,8 @@ public final class TargetChecks {
                 int seconds = failing.getOrDefault(key, 0) + ROUND_SECONDS;
                 stillFailing.put(key, seconds);
                 if (seconds >= unhealthySeconds(state, target)) {
-                    reports.add(new TargetReport(key, false, "Target.Timeout", "Request timed out"));
+                    reports.add(
+                            new TargetReport(key, false, "Target.Timeout", "Request timed out"));
                 }
             }
         }
@@ -71,7 +77,10 @@ public final class TargetChecks {
     }
 
     private static int unhealthySeconds(State state, TargetRow target) {
-        TargetGroup group = Check.present(ElbState.GROUPS.find(state, target.groupArn()), target).model().group();
+        TargetGroup group =
+                Check.present(ElbState.GROUPS.find(state, target.groupArn()), target)
+                        .model()
+                        .group();
         return group.healthCheckIntervalSeconds() * group.unhealthyThresholdCount();
     }
 }

@@ -42,8 +42,8 @@ public final class World {
         /** A container of a task runs, or does not any more. */
         void container(String worker, ContainerKey container, boolean runs);
 
-/** A control-plane node tells an agent to stop a task, by its id. */
-default void toldToStop(String task) {}
+        /** A control-plane node tells an agent to stop a task, by its id. */
+        default void toldToStop(String task) {}
     }
 
     /**

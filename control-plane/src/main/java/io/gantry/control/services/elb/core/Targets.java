@@ -133,7 +133,9 @@ public final class Targets {
             TargetRow target = find(tx, report.key());
             if (target != null && target.health() != Health.DRAINING) {
                 Health health = report.healthy() ? Health.HEALTHY : Health.UNHEALTHY;
-                tx.put(TABLE, target.with(health, report.reason(), report.description(), tx.nowMillis()));
+                tx.put(
+                        TABLE,
+                        target.with(health, report.reason(), report.description(), tx.nowMillis()));
             }
         }
         return Reply.DONE;

@@ -1,25 +1,25 @@
 package io.gantry.control.services.ecs.api;
 
-import io.gantry.common.model.WorkerId;
-import io.gantry.control.services.ecs.core.reconcile.Reconciler;
-import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.ecs.core.state.ServiceKey;
-import java.util.function.Function;
-import java.util.Random;
-import software.amazon.awssdk.services.ecs.model.NetworkBinding;
-import io.gantry.control.services.elb.core.Targets;
-import io.gantry.control.services.ecs.agent.Told;
-import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.services.ecs.agent.Told;
+import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.reconcile.Reconciler;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.elb.core.Targets;
 import java.time.Duration;
+import java.util.Random;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.InvalidParameterException;
+import software.amazon.awssdk.services.ecs.model.NetworkBinding;
 import software.amazon.awssdk.services.ecs.model.RunTaskResponse;
 import software.amazon.awssdk.services.ecs.model.Task;
 
@@ -122,31 +122,60 @@ class FargatePoolTest {
     }
 
     @Test
-void aTaskOfAnotherRegionDrainsItsTargetWithinTheNoticeOfItsWorker() {
-var region = new AccountRegion("eu-west-1", Office.ACCOUNT);
-Function<Command, Reply> there = command -> office.submit(new Command.Within(region, command));
-EcsClient ireland = cluster("eu-west-1", Office.ACCOUNT);
-var worker = WorkerId.parse(AwsvpcFixture.id(office.worker("demo", POOL, "gantry.private-ip=192.0.2.7")));
-BalancerRows.create(there, "vpc-1");
-ireland.registerTaskDefinition(r -> r.family("web").requiresCompatibilitiesWithStrings("FARGATE").cpu("256").memory("512")
-.containerDefinitions(Office.container("main").portMappings(p -> p.containerPort(80)).build()));
-ireland.createService(r -> r.cluster("app").serviceName("web").taskDefinition("web").desiredCount(1).launchType("FARGATE").loadBalancers(BalancedFixture.balancer(BalancerRows.HOSTS)));
-ClusterState state = office.log.ecs().in(region);
-there.apply(Reconciler.next(state, state.services().get(new ServiceKey("app", "web")), office.ids, new Random(1)));
-office.reportBindings(ireland.listTasks(r -> r.cluster("app")).taskArns().getFirst(), NetworkBinding.builder().containerPort(80).hostPort(32_768).build());
-office.submit(new InstanceCommand.InterruptWorker(worker, 30_000));
+    void aTaskOfAnotherRegionDrainsItsTargetWithinTheNoticeOfItsWorker() {
+        var region = new AccountRegion("eu-west-1", Office.ACCOUNT);
+        Function<Command, Reply> there =
+                command -> office.submit(new Command.Within(region, command));
+        EcsClient ireland = cluster("eu-west-1", Office.ACCOUNT);
+        var worker =
+                WorkerId.parse(
+                        AwsvpcFixture.id(
+                                office.worker("demo", POOL, "gantry.private-ip=192.0.2.7")));
+        BalancerRows.create(there, "vpc-1");
+        ireland.registerTaskDefinition(
+                r ->
+                        r.family("web")
+                                .requiresCompatibilitiesWithStrings("FARGATE")
+                                .cpu("256")
+                                .memory("512")
+                                .containerDefinitions(
+                                        Office.container("main")
+                                                .portMappings(p -> p.containerPort(80))
+                                                .build()));
+        ireland.createService(
+                r ->
+                        r.cluster("app")
+                                .serviceName("web")
+                                .taskDefinition("web")
+                                .desiredCount(1)
+                                .launchType("FARGATE")
+                                .loadBalancers(BalancedFixture.balancer(BalancerRows.HOSTS)));
+        ClusterState state = office.log.ecs().in(region);
+        var _ =
+                there.apply(
+                        Reconciler.next(
+                                state,
+                                state.services().get(new ServiceKey("app", "web")),
+                                office.ids,
+                                new Random(1)));
+        office.reportBindings(
+                ireland.listTasks(r -> r.cluster("app")).taskArns().getFirst(),
+                NetworkBinding.builder().containerPort(80).hostPort(32_768).build());
+        office.submit(new InstanceCommand.InterruptWorker(worker, 30_000));
 
-there.apply(new Command.Tick());
+        var _ = there.apply(new Command.Tick());
 
-assertThat(office.log.state().in(region).get(Targets.TABLE).values())
-.extracting(target -> target.address() + ":" + target.port() + " " + target.health()).containsExactly("192.0.2.7:32768 DRAINING");
-assertThat(Told.orders(office.log.state(), worker)).isEmpty();
-office.time.advance(Duration.ofSeconds(30));
-there.apply(new Command.Tick());
-assertThat(Told.orders(office.log.state(), worker).values()).containsExactly("STOPPED");
-}
+        assertThat(office.log.state().in(region).get(Targets.TABLE).values())
+                .extracting(
+                        target -> target.address() + ":" + target.port() + " " + target.health())
+                .containsExactly("192.0.2.7:32768 DRAINING");
+        assertThat(Told.orders(office.log.state(), worker)).isEmpty();
+        office.time.advance(Duration.ofSeconds(30));
+        var _ = there.apply(new Command.Tick());
+        assertThat(Told.orders(office.log.state(), worker).values()).containsExactly("STOPPED");
+    }
 
-@Test
+    @Test
     void aRegionWithoutClustersKeepsNoRows() {
         office.worker("demo", POOL);
         EcsClient ireland = office.client(EcsClient.builder(), "eu-west-1", Office.ACCOUNT);
