@@ -66,7 +66,8 @@ public final class EcsModule implements ServiceModule {
                         clock,
                         loops.sessions(),
                         node.node(),
-                        settings.strictRoles());
+                        settings.strictRoles(),
+                        node.keyring());
         sessions.start();
         channels = new CommandChannels(sessions, replica, commands, node.node());
         var observations = new ObservationBatcher(commands, loops.sessions());

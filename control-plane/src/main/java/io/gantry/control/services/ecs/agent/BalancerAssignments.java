@@ -4,8 +4,10 @@ import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerNode;
+import io.gantry.control.aws.crypto.KeyUnavailableException;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.acm.CertificateKeys;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.elb.core.BalancerConfigs;
 import io.gantry.control.services.elb.core.BalancerNodes;
@@ -13,20 +15,39 @@ import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.Placement;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Renders the balancer nodes of one worker, and the VPCs that they are in. */
 record BalancerAssignments(List<BalancerNode> nodes, List<VpcNetwork> vpcs) {
+    private static final Logger log = LoggerFactory.getLogger(BalancerAssignments.class);
+
     /** The rules of a balancer without security groups. */
     private static final List<VpcNetwork.Rule> ALLOW_ALL =
             List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null));
 
-    static BalancerAssignments of(State root, WorkerId worker) {
+    static BalancerAssignments of(State root, WorkerId worker, CertificateKeys keys) {
         var all = new BalancerAssignments(new ArrayList<>(), new ArrayList<>());
-        BalancerNodes.placements(root).forEach(placement -> all.add(root, placement, worker));
+        BalancerNodes.placements(root).forEach(placement -> all.add(root, placement, worker, keys));
         return all;
     }
 
-    private void add(State root, Placement placement, WorkerId worker) {
+    /** Null if its key cannot be decrypted, so that the worker still gets everything else. */
+    private static BalancerConfig.@Nullable Certificate certificate(
+            CertificateKeys keys, State state, String arn) {
+        try {
+            return keys.find(state, arn);
+        } catch (KeyUnavailableException unavailable) {
+            log.atError()
+                    .addKeyValue("certificate", arn)
+                    .addKeyValue("reason", unavailable.getMessage())
+                    .log("cannot decrypt a private key");
+            return null;
+        }
+    }
+
+    private void add(State root, Placement placement, WorkerId worker, CertificateKeys keys) {
         Placement.Node node = placement.nodeOn(worker);
         if (node == null) {
             return;
@@ -37,7 +58,9 @@ record BalancerAssignments(List<BalancerNode> nodes, List<VpcNetwork> vpcs) {
         if (row == null) {
             return;
         }
-        BalancerConfig config = BalancerConfigs.render(state, placement.balancerArn(), _ -> null);
+        BalancerConfig config =
+                BalancerConfigs.render(
+                        state, placement.balancerArn(), arn -> certificate(keys, state, arn));
         VpcNetwork vpc = TaskInterfaces.network(state, config.vpcId());
         List<String> groups = row.model().balancer().securityGroups();
         vpcs.add(vpc);

@@ -4,6 +4,7 @@ import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.acm.CertificateKeys;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -55,7 +56,7 @@ final class NetworkUpdates {
     }
 
     /** The message to send; null if the worker is up to date or has no awsvpc. */
-    @Nullable AcsMessage next(WorkerStates states, Worker row) {
+    @Nullable AcsMessage next(WorkerStates states, Worker row, CertificateKeys keys) {
         State root = states.own().state();
         boolean hosts = row.attributes().containsKey(BalancerNode.RANGE_ATTRIBUTE);
         if (!row.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)
@@ -76,7 +77,7 @@ final class NetworkUpdates {
                     .sorted()
                     .forEach(vpc -> networks.add(TaskInterfaces.network(state.state(), vpc)));
         }
-        BalancerAssignments balancers = BalancerAssignments.of(root, row.id());
+        BalancerAssignments balancers = BalancerAssignments.of(root, row.id(), keys);
         for (VpcNetwork vpc : balancers.vpcs()) {
             if (networks.stream().noneMatch(other -> other.vni() == vpc.vni())) {
                 networks.add(vpc);

@@ -7,6 +7,7 @@ import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.acm.CertificateKeys;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,6 +20,7 @@ record SessionContext(
         Timers timers,
         String node,
         RoleValidator roles,
+        CertificateKeys certificates,
         Map<InstallationIdentity, Payloads> payloads) {
 
     SessionContext(
@@ -27,7 +29,8 @@ record SessionContext(
             Clock clock,
             Timers timers,
             String node,
-            boolean strictRoles) {
+            boolean strictRoles,
+            CertificateKeys certificates) {
         this(
                 replica,
                 commands,
@@ -35,6 +38,7 @@ record SessionContext(
                 timers,
                 node,
                 new RoleValidator(replica, strictRoles),
+                certificates,
                 new HashMap<>());
     }
 
@@ -48,6 +52,7 @@ record SessionContext(
                         timers,
                         node,
                         roles,
+                        certificates,
                         payloads);
     }
 

@@ -5,6 +5,7 @@ import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
+import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.live.LiveStore;
 import io.gantry.control.kernel.live.LiveStore.Heartbeat;
 import io.gantry.control.kernel.log.CommandLog;
@@ -12,6 +13,7 @@ import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Changes;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.acm.CertificateKeys;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 import java.time.Duration;
@@ -50,7 +52,7 @@ public final class Sessions implements Replica.Listener {
             Clock clock,
             Timers timers,
             String node) {
-        this(replica, commands, live, clock, timers, node, false);
+        this(replica, commands, live, clock, timers, node, false, Keyring.inMemory());
     }
 
     /** With {@code strictRoles}, a task fails if one of its roles does not exist. */
@@ -61,8 +63,17 @@ public final class Sessions implements Replica.Listener {
             Clock clock,
             Timers timers,
             String node,
-            boolean strictRoles) {
-        this.context = new SessionContext(replica, commands, clock, timers, node, strictRoles);
+            boolean strictRoles,
+            Keyring keyring) {
+        this.context =
+                new SessionContext(
+                        replica,
+                        commands,
+                        clock,
+                        timers,
+                        node,
+                        strictRoles,
+                        new CertificateKeys(keyring));
         this.live = live;
     }
 
