@@ -2,7 +2,6 @@ package io.gantry.worker.balancer;
 
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -68,7 +67,7 @@ final class ClientConnection implements Balancer.Timed {
         } else if (nowMillis - idleSinceMillis >= frontend.settings().idleMillis()) {
             if (closing) {
                 // An orderly close waits for output that this client does not read.
-                Sockets.abort(((ConnectionBase) connection).channel());
+                Sockets.abort(Sockets.channel(connection));
             }
             close();
         }

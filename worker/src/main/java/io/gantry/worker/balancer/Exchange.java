@@ -125,7 +125,14 @@ final class Exchange implements Upstream.User {
             closeAfterResponse();
         }
         if (closeAfter) {
-            response.putHeader("connection", "close");
+            // Vert.x would offer keep-alive and chunks to an HTTP/1.0 client.
+            response.headersEndHandler(
+                    _ -> {
+                        response.headers().set("connection", "close");
+                        if (request.version() == HttpVersion.HTTP_1_0) {
+                            response.headers().remove("transfer-encoding");
+                        }
+                    });
         }
     }
 

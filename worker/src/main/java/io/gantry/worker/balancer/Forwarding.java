@@ -11,8 +11,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.HostAndPort;
-import io.vertx.core.net.NetSocket;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -212,7 +210,7 @@ final class Forwarding {
     }
 
     private void sendEnd() {
-        if (outbound != null) {
+        if (outbound != null && !webSocket) {
             headSent = true;
             exchange.touch();
             outbound.end();
@@ -236,7 +234,7 @@ final class Forwarding {
         response.setStatusCode(status);
         Stickiness.setCookies(forward, group, chosen, request.headers(), response.headers());
         if (status == 101) {
-            upgrade(chosen, answer.netSocket());
+            upgrade(chosen, answer);
             return;
         }
         // A gRPC status among the headers must arrive in the frame that ends the stream.
@@ -286,13 +284,13 @@ final class Forwarding {
         }
     }
 
-    private void upgrade(Upstream chosen, NetSocket targetSocket) {
+    private void upgrade(Upstream chosen, HttpClientResponse answer) {
         HttpFrontend frontend = exchange.frontend;
         outbound = null;
         response.putHeader("Connection", "Upgrade").putHeader("Upgrade", "websocket");
         var tunnel = new Tunnel(frontend.balancer, () -> frontend.settings().idleMillis(), false);
         tunnel.use(chosen);
-        tunnel.attach(targetSocket);
+        tunnel.attach(answer.netSocket(), Sockets.channel(answer.request().connection()));
         frontend.balancer.timed.remove(exchange.client);
         exchange.finish();
         request.toNetSocket().onComplete(tunnel::attach, _ -> tunnel.abort());
@@ -300,15 +298,13 @@ final class Forwarding {
 
     /** A request that is incomplete in either direction takes its HTTP/1 connection with it. */
     private void releaseTarget() {
-        HttpClientRequest unfinished = requestEnded && responseEnded ? null : outbound;
+        HttpClientRequest unfinished =
+                requestEnded && responseEnded && !webSocket ? null : outbound;
         outbound = null;
-        if (unfinished != null
-                && unfinished.version() != HttpVersion.HTTP_2
-                && unfinished.connection() instanceof ConnectionBase connection) {
-            Sockets.abort(connection.channel());
-        }
-        if (unfinished != null) {
+        if (unfinished != null && unfinished.version() == HttpVersion.HTTP_2) {
             unfinished.reset(HTTP2_CANCEL);
+        } else if (unfinished != null) {
+            Sockets.abort(Sockets.channel(unfinished.connection()));
         }
         if (target != null) {
             target.release(exchange);

@@ -18,7 +18,6 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.HostAndPort;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -119,8 +118,7 @@ final class HttpFrontend implements Frontend {
         clients.put(connection, client);
         balancer.timed.add(client);
         // The channel's own future, since the connection's handler is lost in an upgrade.
-        ((ConnectionBase) connection)
-                .channel()
+        Sockets.channel(connection)
                 .closeFuture()
                 .addListener(
                         _ -> {
@@ -166,6 +164,11 @@ final class HttpFrontend implements Frontend {
         if (rejection != RequestValidator.VALID) {
             exchange.reject(rejection);
             return;
+        }
+        if (request.version() == HttpVersion.HTTP_1_0
+                && request.headers().contains("content-length")) {
+            // In HTTP/1.0 the decoder keeps the first of two lengths and hides the second.
+            exchange.closeAfterResponse();
         }
         ListenerRule rule = rules.match(head);
         if (rule != null && rule.forward() != null) {

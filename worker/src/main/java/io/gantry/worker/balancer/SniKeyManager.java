@@ -38,6 +38,7 @@ final class SniKeyManager extends X509ExtendedKeyManager {
     private final Map<String, List<Integer>> byName = new HashMap<>();
 
     SniKeyManager(List<Certificate> certificates) throws GeneralSecurityException {
+
         if (certificates.isEmpty()) {
             throw new GeneralSecurityException("the listener has no certificate");
         }

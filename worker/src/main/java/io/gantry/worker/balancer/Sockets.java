@@ -1,8 +1,8 @@
 package io.gantry.worker.balancer;
 
 import io.netty.channel.Channel;
-import io.vertx.core.internal.net.NetSocketInternal;
-import io.vertx.core.net.NetSocket;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.net.impl.ConnectionBase;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,8 +17,8 @@ final class Sockets {
         log.debug("connection failed", failure);
     }
 
-    static Channel channel(NetSocket socket) {
-        return ((NetSocketInternal) socket).channelHandlerContext().channel();
+    static Channel channel(HttpConnection connection) {
+        return ((ConnectionBase) connection).channel();
     }
 
     /** Closes at once; an orderly close would wait for output that the peer may never read. */

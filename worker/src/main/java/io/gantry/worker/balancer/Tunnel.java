@@ -1,8 +1,10 @@
 package io.gantry.worker.balancer;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
@@ -16,10 +18,33 @@ import org.jspecify.annotations.Nullable;
  * stream, so that the end of input cannot overtake queued data.
  */
 final class Tunnel implements Balancer.Timed, Upstream.User {
+    private static final class End {
+        final NetSocket socket;
+        final Channel channel;
+        Future<Void> lastWrite = Future.succeededFuture();
+
+        End(NetSocket socket, Channel channel) {
+            this.socket = socket;
+            this.channel = channel;
+        }
+
+        void setReading(boolean reading) {
+            channel.config().setAutoRead(reading);
+        }
+
+        /** Closes once all output is written. */
+        void close() {
+            lastWrite.onComplete(
+                    _ -> {
+                        var _ = channel.close();
+                    });
+        }
+    }
+
     private final Balancer balancer;
     private final LongSupplier idleMillis;
     private final boolean halfClose;
-    private final List<NetSocket> sockets = new ArrayList<>(2);
+    private final List<End> ends = new ArrayList<>(2);
 
     /** What the first socket did before the second was attached. */
     private final List<Runnable> pending = new ArrayList<>();
@@ -27,7 +52,7 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
     private @Nullable Upstream target;
     private long activeMillis = Balancer.nowMillis();
     private int outputsShutDown;
-    private int socketsClosed;
+
     private boolean finished;
 
     /** With {@code halfClose}, one direction goes on after the other has ended; not for TLS. */
@@ -53,71 +78,85 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
         return finished;
     }
 
-    /** Adds one of the two sockets; the second starts the relay. */
     void attach(NetSocket socket) {
+        attach(socket, ((NetSocketInternal) socket).channelHandlerContext().channel());
+    }
+
+    /** Adds one of the two sockets; the second starts the relay. */
+    void attach(NetSocket socket, Channel channel) {
         if (finished) {
-            socket.close();
+            Sockets.abort(channel);
             return;
         }
-        int peer = 1 - sockets.size();
-        sockets.add(socket);
-        socket.exceptionHandler(_ -> abort());
-        socket.handler(data -> whenAttached(() -> write(socket, sockets.get(peer), data)));
-        socket.endHandler(_ -> whenAttached(() -> sockets.get(peer).close()));
-        socket.closeHandler(
-                _ -> {
-                    if (++socketsClosed == 2) {
-                        finish();
-                    }
-                });
+        var own = new End(socket, channel);
+        int peer = 1 - ends.size();
+        ends.add(own);
+        socket.exceptionHandler(Sockets::logFailure);
+        socket.handler(data -> whenAttached(() -> write(own, ends.get(peer), data)));
+        // In a later turn of the event loop, after the data that was read before the close.
+        var _ =
+                channel.closeFuture()
+                        .addListener(
+                                _ ->
+                                        channel.eventLoop()
+                                                .execute(
+                                                        () ->
+                                                                whenAttached(
+                                                                        () ->
+                                                                                onClosed(
+                                                                                        ends.get(
+                                                                                                peer)))));
         if (halfClose) {
-            Sockets.channel(socket).config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             ((NetSocketInternal) socket)
                     .eventHandler(
                             event -> {
                                 if (event instanceof ChannelInputShutdownEvent) {
-                                    whenAttached(() -> shutDownOutput(sockets.get(peer)));
+                                    whenAttached(() -> shutDownOutput(ends.get(peer)));
                                 }
                             });
         }
-        setReading(sockets.getFirst(), sockets.size() == 2);
-        if (sockets.size() == 2) {
+        ends.getFirst().setReading(ends.size() == 2);
+        if (ends.size() == 2) {
             pending.forEach(Runnable::run);
             pending.clear();
         }
     }
 
     private void whenAttached(Runnable action) {
-        if (sockets.size() == 2) {
+        if (ends.size() == 2) {
             action.run();
         } else {
             pending.add(action);
         }
     }
 
-    private void write(NetSocket from, NetSocket to, Buffer data) {
+    private void write(End from, End to, Buffer data) {
         activeMillis = Balancer.nowMillis();
-        to.write(data);
-        if (to.writeQueueFull()) {
-            setReading(from, false);
-            to.drainHandler(_ -> setReading(from, true));
+        to.lastWrite = to.socket.write(data);
+        if (to.channel.isOpen() && to.socket.writeQueueFull()) {
+            from.setReading(false);
+            to.socket.drainHandler(_ -> from.setReading(true));
         }
     }
 
-    private static void setReading(NetSocket socket, boolean reading) {
-        Sockets.channel(socket).config().setAutoRead(reading);
+    private void onClosed(End peer) {
+        if (peer.channel.isOpen()) {
+            peer.close();
+        } else {
+            finish();
+        }
     }
 
-    private void shutDownOutput(NetSocket socket) {
-        socket.write(Buffer.buffer())
-                .onComplete(
-                        written -> {
-                            if (written.failed() || ++outputsShutDown == 2) {
-                                sockets.forEach(NetSocket::close);
-                            } else {
-                                var _ = ((DuplexChannel) Sockets.channel(socket)).shutdownOutput();
-                            }
-                        });
+    private void shutDownOutput(End end) {
+        end.lastWrite.onComplete(
+                written -> {
+                    if (written.failed() || ++outputsShutDown == 2) {
+                        end.close();
+                    } else {
+                        var _ = ((DuplexChannel) end.channel).shutdownOutput();
+                    }
+                });
     }
 
     @Override
@@ -130,7 +169,7 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
     @Override
     public void abort() {
         finish();
-        sockets.forEach(socket -> Sockets.abort(Sockets.channel(socket)));
+        ends.forEach(end -> Sockets.abort(end.channel));
     }
 
     private void finish() {
