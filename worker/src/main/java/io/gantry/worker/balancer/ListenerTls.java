@@ -68,7 +68,7 @@ final class ListenerTls extends SslContext {
     }
 
     /**
-     * Every policy gets TLS 1.2 and 1.3 with Netty's cipher suites, less what its name excludes.
+     * Every policy gets only ECDHE with authenticated ciphers, and TLS 1.2 unless it requires 1.3.
      */
     private static Current load(Settings settings) {
         try {
@@ -80,9 +80,7 @@ final class ListenerTls extends SslContext {
                                     settings.policy().contains("TLS13-1-3")
                                             ? List.of("TLSv1.3")
                                             : List.of("TLSv1.3", "TLSv1.2"));
-            if (settings.policy().contains("-Res")) {
-                builder.ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE);
-            }
+            builder.ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE);
             if (!settings.alpn().isEmpty()) {
                 builder.applicationProtocolConfig(
                         new ApplicationProtocolConfig(
