@@ -18,6 +18,7 @@ final class Terraform {
     /**
      * Copies a stack to {@code directory} and initializes it.
      *
+     * @param stack a path relative to {@code src/test/terraform}
      * @param provider the major version of the AWS provider, 5 or 6
      */
     Terraform(String stack, int provider, String region, Path directory)
@@ -31,7 +32,7 @@ final class Terraform {
                 directory,
                 "cp",
                 "-R",
-                Path.of("src/test/terraform", stack).toAbsolutePath() + "/.",
+                Path.of("src/test/terraform").resolve(stack).toAbsolutePath() + "/.",
                 ".");
         tofu("init", "-plugin-dir=" + tools.resolve("plugins"));
     }
@@ -46,6 +47,21 @@ final class Terraform {
                 "plan",
                 Stream.concat(Stream.of("-detailed-exitcode"), Stream.of(options))
                         .toArray(String[]::new));
+    }
+
+    /** An output of one line; warnings may come before it. */
+    String output(String name) throws IOException, InterruptedException {
+        return installation
+                .run(
+                        region,
+                        directory,
+                        tools.resolve("bin/tofu").toString(),
+                        "output",
+                        "-raw",
+                        name)
+                .lines()
+                .toList()
+                .getLast();
     }
 
     void destroy() throws IOException, InterruptedException {

@@ -1,14 +1,23 @@
 package io.gantry.system;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 
 /** Each stack applies, has an empty second plan and is destroyed, with both provider versions. */
 @Tag("full")
@@ -26,5 +35,43 @@ final class TerraformIT {
         var terraform = new Terraform(stack, provider, "eu-central-1", directory);
         terraform.apply();
         terraform.destroy();
+    }
+
+    @Test
+    void theWebExampleAnswersWithProvider5(@TempDir Path directory) throws Exception {
+        webExample(5, directory);
+    }
+
+    @Test
+    void theWebExampleAnswersWithProvider6(@TempDir Path directory) throws Exception {
+        webExample(6, directory);
+    }
+
+    private static void webExample(int provider, Path directory) throws Exception {
+        String region = "eu-north-1";
+        var terraform =
+                new Terraform("../../../../examples/terraform/web", provider, region, directory);
+        terraform.apply();
+        String url = terraform.output("url");
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            assertThat(get(client, url + "/")).startsWith("200 release 1 on ");
+            assertThat(get(client, url + "/secrets"))
+                    .isEqualTo("200 " + terraform.output("secrets_digest"));
+            assertThat(get(client, url + "/admin/users")).isEqualTo("403 forbidden");
+        }
+        terraform.destroy();
+        try (var elb =
+                SharedInstallation.get()
+                        .client(ElasticLoadBalancingV2Client.builder(), 1, region)) {
+            assertThat(elb.describeLoadBalancers().loadBalancers()).isEmpty();
+            assertThat(elb.describeTargetGroups().targetGroups()).isEmpty();
+        }
+    }
+
+    private static String get(HttpClient client, String url) throws Exception {
+        var request =
+                HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofSeconds(30)).build();
+        HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body().strip();
     }
 }

@@ -38,6 +38,8 @@ class TargetGroupsTest {
         assertThat(healthCheck(fixture.group("http", _ -> {}))).isEqualTo("HTTP / 200 5/30");
         assertThat(fixture.group("grpc", r -> r.protocolVersion("GRPC")).matcher().grpcCode())
                 .isEqualTo("12");
+        assertThat(fixture.group("empty", r -> r.protocolVersion("")).protocolVersion())
+                .isEqualTo("HTTP1");
         TargetGroup tcp = fixture.group("tcp", r -> r.protocol("TCP"));
         assertThat(healthCheck(tcp)).isEqualTo("TCP null null 10/30");
         assertThat(

@@ -88,12 +88,12 @@ final class TargetGroups {
                 Ec2State.VPCS.find(DefaultVpc.include(state), request.vpcId()) != null,
                 "The VPC ID '%s' is not found".formatted(request.vpcId()));
         boolean http = Attributes.isHttp(request.protocol());
+        // Terraform sends an empty version if none is configured.
+        String requested = Objects.requireNonNullElse(request.protocolVersion(), "");
         require(
-                http || request.protocolVersion() == null,
+                http || requested.isEmpty(),
                 "A protocol version can be specified only for the protocols HTTP and HTTPS");
-        String version =
-                Objects.requireNonNullElse(request.protocolVersion(), "HTTP1")
-                        .toUpperCase(Locale.ROOT);
+        String version = requested.isEmpty() ? "HTTP1" : requested.toUpperCase(Locale.ROOT);
         require(
                 Set.of("HTTP1", "HTTP2", "GRPC").contains(version),
                 "The protocol version must be HTTP1, HTTP2 or GRPC");

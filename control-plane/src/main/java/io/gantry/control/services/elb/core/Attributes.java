@@ -81,11 +81,15 @@ public final class Attributes {
                             "false"),
                     unsupported(HEALTH + "dns_failover.minimum_healthy_targets.count", "1"),
                     unsupported(HEALTH + "dns_failover.minimum_healthy_targets.percentage", "off"),
-                    unsupported(
-                            HEALTH + "unhealthy_state_routing.minimum_healthy_targets.count", "1"),
-                    unsupported(
+                    range(
+                            HEALTH + "unhealthy_state_routing.minimum_healthy_targets.count",
+                            1,
+                            1,
+                            1_000),
+                    matching(
                             HEALTH + "unhealthy_state_routing.minimum_healthy_targets.percentage",
-                            "off"));
+                            "off",
+                            "off|100|[1-9][0-9]?"));
 
     private static final List<Attribute> APPLICATION_GROUP =
             extend(
@@ -119,32 +123,27 @@ public final class Attributes {
                     unsupported("target_health_state.unhealthy.draining_interval_seconds", "0"));
 
     private static final List<Attribute> HTTP_LISTENER =
-            Stream.concat(
-                            Stream.of(flag("routing.http.response.server.enabled", true)),
-                            Stream.of(
-                                            "strict_transport_security",
-                                            "access_control_allow_origin",
-                                            "access_control_allow_methods",
-                                            "access_control_allow_headers",
-                                            "access_control_allow_credentials",
-                                            "access_control_expose_headers",
-                                            "access_control_max_age",
-                                            "content_security_policy",
-                                            "x_content_type_options",
-                                            "x_frame_options")
-                                    .map(
-                                            name ->
-                                                    unsupported(
-                                                            "routing.http.response."
-                                                                    + name
-                                                                    + ".header_value",
-                                                            "")))
-                    .toList();
+            List.of(
+                    flag("routing.http.response.server.enabled", true),
+                    responseHeader("strict_transport_security"),
+                    responseHeader("access_control_allow_origin"),
+                    responseHeader("access_control_allow_methods"),
+                    responseHeader("access_control_allow_headers"),
+                    responseHeader("access_control_allow_credentials"),
+                    responseHeader("access_control_expose_headers"),
+                    responseHeader("access_control_max_age"),
+                    responseHeader("content_security_policy"),
+                    responseHeader("x_content_type_options"),
+                    responseHeader("x_frame_options"));
 
     private static final List<Attribute> TCP_LISTENER =
             List.of(range("tcp.idle_timeout.seconds", 350, 60, 6_000));
 
     private Attributes() {}
+
+    private static Attribute responseHeader(String name) {
+        return matching("routing.http.response." + name + ".header_value", "", "[ -~]*");
+    }
 
     private static List<Attribute> extend(List<Attribute> common, Attribute... added) {
         return Stream.concat(common.stream(), Stream.of(added)).toList();
