@@ -41,6 +41,7 @@ install_packages() {
 require_engine() {
     engine_answers || require_commands dockerd:docker.io
     require_commands busybox:busybox-static ip:iproute2 nft:nftables conntrack:conntrack iptables:iptables
+    require_commands keepalived:keepalived
 }
 
 stop_dockerd() {
@@ -88,7 +89,6 @@ prepare_bench() {
             ;;
         start)
             require_engine
-            require_commands keepalived:keepalived
             start_dockerd
             ;;
         network)
