@@ -15,7 +15,25 @@ public final class WholeFile {
 
     /** Puts {@code content} in the place of a file; it is on the disk when this returns. */
     public static void write(Path file, byte[] content) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
+        replace(file, file.resolveSibling(file.getFileName() + ".new"), content);
+    }
+
+    /** As {@link #write}, for a file that only its owner may read. */
+    public static void writePrivate(Path file, byte[] content) throws IOException {
+        // Temporary files are created with mode 600.
+        Path fresh =
+                Files.createTempFile(
+                        file.toAbsolutePath().resolveSibling("."),
+                        file.getFileName().toString(),
+                        ".new");
+        try {
+            replace(file, fresh, content);
+        } finally {
+            Files.deleteIfExists(fresh);
+        }
+    }
+
+    private static void replace(Path file, Path fresh, byte[] content) throws IOException {
         try (FileChannel channel =
                 FileChannel.open(
                         fresh,

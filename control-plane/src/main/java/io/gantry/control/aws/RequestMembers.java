@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
 
-/**
- * Reads the members of an unvalidated request by name, in any letter case, for {@link Permissions}.
- */
+/** Reads the members of an SDK model by name, in any letter case. It need not be validated. */
 public final class RequestMembers {
     private RequestMembers() {}
 

@@ -2,16 +2,15 @@ package io.gantry.control.aws.crypto;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gantry.common.disk.WholeFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Stores keys in a file that only its owner can read, one base64 line each. It is read on every
@@ -55,25 +54,11 @@ public record KeyFile(Path path) implements Keyring.Store {
     public void write(List<EncryptionKey> keys) {
         try {
             Path target = Files.exists(path) ? path.toRealPath() : path.toAbsolutePath();
-            Path directory = target.resolveSibling(".");
-            // Temporary files are created with mode 600.
-            Path fresh = Files.createTempFile(directory, "secrets-key", ".new");
-            try {
-                Files.write(fresh, keys.stream().map(EncryptionKey::encoded).toList());
-                fsync(fresh);
-                Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(fresh);
-            }
-            fsync(directory);
+            String text =
+                    keys.stream().map(key -> key.encoded() + '\n').collect(Collectors.joining());
+            WholeFile.writePrivate(target, text.getBytes(UTF_8));
         } catch (IOException unwritable) {
             throw failure("cannot be written: " + unwritable);
-        }
-    }
-
-    private static void fsync(Path file) throws IOException {
-        try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

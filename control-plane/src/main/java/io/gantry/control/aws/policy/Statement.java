@@ -58,7 +58,7 @@ public final class Statement {
         return conditions.stream().map(Condition::key).toList();
     }
 
-    /** Whether it is about a request, whoever sent it. */
+    /** Whether its actions, resources and conditions match; the principal is tested separately. */
     boolean covers(String lowerCaseAction, Permission request) {
         return actions.matches(action -> action.matches(lowerCaseAction, request))
                 && (resources == null

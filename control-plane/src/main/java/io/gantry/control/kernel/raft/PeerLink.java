@@ -23,8 +23,7 @@ import org.apache.ratis.protocol.exceptions.TimeoutIOException;
  * failure.
  *
  * <p>The server end of {@link RaftTransport} handles the requests of a connection one after the
- * other and blocks on each until it is answered. So whoever wants two requests under way needs two
- * links.
+ * other and blocks on each until it is answered. So two concurrent requests need two links.
  */
 final class PeerLink implements AutoCloseable {
 

@@ -1,12 +1,11 @@
 package io.gantry.control.kernel.tls;
 
+import io.gantry.common.disk.WholeFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -73,16 +72,6 @@ public record TlsFiles(Path directory) {
 
     private void replace(Path file, String text) throws IOException {
         Files.createDirectories(directory);
-        // Temporary files are created with mode 600.
-        Path fresh = Files.writeString(Files.createTempFile(directory, "tls", ".new"), text);
-        fsync(fresh);
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-        fsync(directory);
-    }
-
-    private static void fsync(Path file) throws IOException {
-        try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        WholeFile.writePrivate(file, text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ec2.api;
 
+import io.gantry.control.aws.RequestMembers;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -58,12 +59,7 @@ final class Members {
 
     /** A member; null if it is not set or the request has no such member. */
     static <T> @Nullable T get(SdkPojo request, String name, Class<T> type) {
-        for (SdkField<?> field : request.sdkFields()) {
-            if (field.memberName().equals(name)) {
-                return type.cast(field.getValueOrDefault(request));
-            }
-        }
-        return null;
+        return type.cast(RequestMembers.valueOf(request, name));
     }
 
     static <T> List<T> list(SdkPojo request, String name, Class<T> element) {

@@ -1,9 +1,9 @@
 package io.gantry.control.services.iam.api;
 
 import io.gantry.common.check.Check;
+import io.gantry.control.aws.RequestMembers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
 
 /** Accesses the members that many of IAM's models share, by name. */
@@ -12,8 +12,7 @@ final class Members {
 
     /** The value of a member; null if it is not set or the model lacks it. */
     static @Nullable Object get(SdkPojo model, String name) {
-        SdkField<?> field = model.sdkFieldNameToField().get(name);
-        return field == null ? null : field.getValueOrDefault(model);
+        return RequestMembers.valueOf(model, name);
     }
 
     static @Nullable String text(SdkPojo model, String name) {
