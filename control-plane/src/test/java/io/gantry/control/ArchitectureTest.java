@@ -37,10 +37,14 @@ class ArchitectureTest {
     /** A service may depend only on services of a later layer. Each service must be listed. */
     private static final List<List<String>> LAYERS =
             List.of(
-                    List.of("codedeploy"),
+                    List.of("scheduler"),
+                    List.of("eventbridge"),
+                    List.of("applicationautoscaling", "codedeploy"),
                     List.of("ecs"),
+                    List.of("autoscaling", "servicediscovery"),
+                    List.of("cloudwatch", "route53"),
                     List.of("elb"),
-                    List.of("acm", "ec2", "logs", "secretsmanager", "ssm", "sts"),
+                    List.of("acm", "ec2", "logs", "secretsmanager", "sns", "ssm", "sts"),
                     List.of("iam"));
 
     static Stream<ArchRule> rules() {
