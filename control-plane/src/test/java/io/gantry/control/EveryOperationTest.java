@@ -25,14 +25,20 @@ import software.amazon.awssdk.core.SdkRequest;
 import software.amazon.awssdk.core.protocol.MarshallingType;
 import software.amazon.awssdk.core.traits.ListTrait;
 import software.amazon.awssdk.services.acm.AcmClient;
+import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.codedeploy.CodeDeployClient;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
+import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.iam.IamClient;
+import software.amazon.awssdk.services.route53.Route53Client;
+import software.amazon.awssdk.services.scheduler.SchedulerClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import software.amazon.awssdk.services.servicediscovery.ServiceDiscoveryClient;
+import software.amazon.awssdk.services.sns.SnsClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.sts.StsClient;
 
@@ -55,6 +61,14 @@ class EveryOperationTest {
         return Map.ofEntries(
                 Map.entry("ecs", node.client(EcsClient.builder(), region, key)),
                 Map.entry("codedeploy", node.client(CodeDeployClient.builder(), region, key)),
+                Map.entry("route53", node.client(Route53Client.builder(), region, key)),
+                Map.entry(
+                        "servicediscovery",
+                        node.client(ServiceDiscoveryClient.builder(), region, key)),
+                Map.entry("monitoring", node.client(CloudWatchClient.builder(), region, key)),
+                Map.entry("events", node.client(EventBridgeClient.builder(), region, key)),
+                Map.entry("sns", node.client(SnsClient.builder(), region, key)),
+                Map.entry("scheduler", node.client(SchedulerClient.builder(), region, key)),
                 Map.entry("acm", node.client(AcmClient.builder(), region, key)),
                 Map.entry(
                         "elasticloadbalancing",
