@@ -33,6 +33,7 @@ import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.core.IamState;
 import io.gantry.control.services.logs.LogsModule;
 import io.gantry.control.services.logs.core.LogsState;
+import io.gantry.control.services.route53.core.Route53State;
 import io.gantry.control.services.secretsmanager.SecretsManagerModule;
 import io.gantry.control.services.secretsmanager.core.SecretsState;
 import io.gantry.control.services.ssm.SsmModule;
@@ -57,6 +58,7 @@ public final class Modules implements Schema.Source {
         IamState.declare(schema);
         ElbState.declare(schema);
         AcmState.declare(schema);
+        Route53State.declare(schema);
         JoinGrant.declare(schema);
     }
 

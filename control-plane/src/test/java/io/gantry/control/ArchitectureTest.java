@@ -64,6 +64,7 @@ class ArchitectureTest {
                                                         "java.util..",
                                                         "java.time..",
                                                         "io.gantry.common.check..",
+                                                        "io.gantry.common.dns..",
                                                         "io.gantry.common.model..",
                                                         "io.gantry.common.table..",
                                                         "io.gantry.common.traffic..",

@@ -1,0 +1,19 @@
+package io.gantry.common.dns;
+
+import java.util.Locale;
+
+/** Compares domain names. */
+public final class DnsNames {
+    private DnsNames() {}
+
+    /** The name in lower case, with a trailing dot. */
+    public static String normalize(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return lower.endsWith(".") ? lower : lower + '.';
+    }
+
+    /** Whether a name is a domain or below it; both are normalized. */
+    public static boolean isWithin(String name, String domain) {
+        return name.equals(domain) || name.endsWith('.' + domain);
+    }
+}

@@ -1,0 +1,14 @@
+package io.gantry.common.dns;
+
+import java.util.List;
+
+/**
+ * A DNS zone.
+ *
+ * @param name in the form of {@link DnsNames#normalize}
+ */
+public record Zone(String name, List<RecordSet> records) {
+    public Zone {
+        records = List.copyOf(records);
+    }
+}
