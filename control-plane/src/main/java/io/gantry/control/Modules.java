@@ -36,6 +36,7 @@ import io.gantry.control.services.logs.core.LogsState;
 import io.gantry.control.services.route53.core.Route53State;
 import io.gantry.control.services.secretsmanager.SecretsManagerModule;
 import io.gantry.control.services.secretsmanager.core.SecretsState;
+import io.gantry.control.services.servicediscovery.core.CloudMapState;
 import io.gantry.control.services.ssm.SsmModule;
 import io.gantry.control.services.ssm.core.SsmState;
 import io.gantry.control.services.sts.StsModule;
@@ -58,6 +59,7 @@ public final class Modules implements Schema.Source {
         IamState.declare(schema);
         ElbState.declare(schema);
         AcmState.declare(schema);
+        CloudMapState.declare(schema);
         Route53State.declare(schema);
         JoinGrant.declare(schema);
     }

@@ -1,0 +1,71 @@
+package io.gantry.control.services.servicediscovery.core;
+
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.servicediscovery.model.Namespace;
+import software.amazon.awssdk.services.servicediscovery.model.NamespaceProperties;
+import software.amazon.awssdk.services.servicediscovery.model.NamespaceType;
+
+/** Finds and creates namespaces. */
+public final class CloudMapNamespaces {
+    private CloudMapNamespaces() {}
+
+    /** Finds a namespace by its ARN, id or name. */
+    public static @Nullable Resource<NamespaceRow> find(View view, String reference) {
+        Resource<NamespaceRow> row =
+                CloudMapState.NAMESPACES.find(view, CloudMapIds.idOf(reference));
+        return row != null ? row : CloudMapState.NAMESPACES.findByName(view, reference);
+    }
+
+    /** Creates an HTTP namespace. Returns {@link ResourceCommands.Stored} or a rejection. */
+    public static Reply createHttp(Tx tx, String name, Map<String, String> tags) {
+        return create(
+                tx,
+                new NamespaceRow(
+                        Namespace.builder().name(name).type(NamespaceType.HTTP).build(), null),
+                tags);
+    }
+
+    /** Stores a namespace, adding its id, ARN, date and HTTP name. */
+    static Reply create(Tx tx, NamespaceRow draft, Map<String, String> tags) {
+        Namespace given = draft.namespace();
+        String id = CloudMapIds.newId(tx, "ns-", given.name());
+        // Namespaces of different types or VPCs may share a name, but not an HTTP name.
+        boolean reused =
+                CloudMapState.NAMESPACES.findByName(tx, given.name()) != null
+                        && !isDuplicate(tx, draft);
+        String httpName = reused ? given.name() + id.substring(2) : given.name();
+        NamespaceProperties.Builder properties =
+                given.properties() == null
+                        ? NamespaceProperties.builder()
+                        : given.properties().toBuilder();
+        Namespace namespace =
+                given.toBuilder()
+                        .id(id)
+                        .arn(CloudMapIds.arn(tx, "namespace/" + id))
+                        .createDate(Instant.ofEpochMilli(tx.nowMillis()))
+                        .properties(
+                                properties.httpProperties(http -> http.httpName(httpName)).build())
+                        .build();
+        return CloudMapState.NAMESPACES.put(
+                tx, Resource.of(id, new NamespaceRow(namespace, draft.vpcId())).withTags(tags));
+    }
+
+    private static boolean isDuplicate(View view, NamespaceRow draft) {
+        return CloudMapState.NAMESPACES
+                .list(view, "")
+                .map(Resource::model)
+                .anyMatch(
+                        other ->
+                                other.namespace().name().equals(draft.namespace().name())
+                                        && other.namespace().type() == draft.namespace().type()
+                                        && Objects.equals(other.vpcId(), draft.vpcId()));
+    }
+}
