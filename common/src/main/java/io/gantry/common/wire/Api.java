@@ -67,6 +67,16 @@ public final class Api {
         return new Api(signingName, null, version, xmlNamespace, false);
     }
 
+    /** A service of restJson1, addressed by the signing name in the credential scope. */
+    public static Api restJson(String signingName) {
+        return new Api(signingName, null, null, "", false);
+    }
+
+    /** A service of restXml, addressed by the signing name in the credential scope. */
+    public static Api restXml(String signingName, String xmlNamespace) {
+        return new Api(signingName, null, null, xmlNamespace, false);
+    }
+
     /** The service of ec2Query. */
     public static Api ec2(String signingName, String version, String xmlNamespace) {
         return new Api(signingName, null, version, xmlNamespace, true);
@@ -224,5 +234,9 @@ public final class Api {
 
     boolean isEc2() {
         return ec2;
+    }
+
+    boolean isRest() {
+        return targetPrefix == null && version == null;
     }
 }

@@ -67,6 +67,15 @@ record Claim(
                 : new Identity(found.accessKey, found.scope.region(), found.scope.service());
     }
 
+    /** The service that the request claims to be signed for; empty if it does not say. */
+    static String signingName(HttpRequest request) {
+        try {
+            return unverified(request).service();
+        } catch (WireException malformedQuery) {
+            return "";
+        }
+    }
+
     Identity identity(SigV4.Key key) {
         return new Identity(accessKey, scope.region(), scope.service(), key.role(), key.owner());
     }

@@ -127,7 +127,7 @@ public final class Dispatcher {
 
         private Exchange(HttpRequest request) {
             this.request = request;
-            this.protocol = Protocol.of(request);
+            this.protocol = Protocol.of(request, directory);
         }
 
         private HttpReply answer() {
@@ -247,7 +247,7 @@ public final class Dispatcher {
                 told = internal(bug);
                 reply = protocol.failure(request, call, id, told);
             }
-            String code = protocol == QueryProtocol.INSTANCE ? told.queryCode() : told.code();
+            String code = protocol.isXml() ? told.queryCode() : told.code();
             observe(code, new Problem(code, told.message()));
             return reply;
         }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
 /** One of the protocols that clients may choose from. */
-sealed interface Protocol permits JsonProtocol, CborProtocol, QueryProtocol {
+sealed interface Protocol permits JsonProtocol, CborProtocol, QueryProtocol, RestProtocol {
 
     /**
      * What a request asks for.
@@ -41,11 +41,14 @@ sealed interface Protocol permits JsonProtocol, CborProtocol, QueryProtocol {
         }
     }
 
-    /** The services by the two ways in which requests address them. */
-    record Directory(Map<String, Api> byTarget, Map<String, Api> byVersion) {
+    /** The services by the three ways in which requests address them. */
+    record Directory(
+            Map<String, Api> byTarget,
+            Map<String, Api> byVersion,
+            Map<String, RestProtocol> bySigningName) {
 
         static Directory of(Collection<Api> apis) {
-            var directory = new Directory(new HashMap<>(), new HashMap<>());
+            var directory = new Directory(new HashMap<>(), new HashMap<>(), new HashMap<>());
             for (Api api : apis) {
                 directory.add(api);
             }
@@ -53,6 +56,9 @@ sealed interface Protocol permits JsonProtocol, CborProtocol, QueryProtocol {
         }
 
         private void add(Api api) {
+            if (api.isRest()) {
+                bySigningName.put(api.signingName(), new RestProtocol(api));
+            }
             if (api.targetPrefix() != null) {
                 Check.that(byTarget.put(api.targetPrefix(), api) == null, api.targetPrefix());
             }
@@ -63,10 +69,16 @@ sealed interface Protocol permits JsonProtocol, CborProtocol, QueryProtocol {
     }
 
     /** The protocol of a request, which is that of the reply in any case. */
-    static Protocol of(HttpRequest request) {
+    static Protocol of(HttpRequest request, Directory directory) {
+        if (request.header("x-amz-target") != null) {
+            return JsonProtocol.INSTANCE;
+        }
+        RestProtocol rest = directory.bySigningName().get(Claim.signingName(request));
+        if (rest != null) {
+            return rest;
+        }
         String type = Objects.requireNonNullElse(request.header("content-type"), "");
-        if (request.header("x-amz-target") != null
-                || type.toLowerCase(Locale.ROOT).startsWith("application/x-amz-json")) {
+        if (type.toLowerCase(Locale.ROOT).startsWith("application/x-amz-json")) {
             return JsonProtocol.INSTANCE;
         }
         return request.path().startsWith("/service/")
@@ -85,6 +97,11 @@ sealed interface Protocol permits JsonProtocol, CborProtocol, QueryProtocol {
      * @param call null if the request failed before it was known what it asks for
      */
     HttpReply failure(HttpRequest request, @Nullable Call call, String requestId, Failure failure);
+
+    /** Whether errors have the codes of awsQuery. */
+    default boolean isXml() {
+        return this == QueryProtocol.INSTANCE;
+    }
 
     /** Clients of services that once spoke awsQuery want to know the code of then. */
     static void addQueryError(HttpRequest request, Failure failure, Map<String, String> headers) {

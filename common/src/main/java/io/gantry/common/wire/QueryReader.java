@@ -59,7 +59,7 @@ final class QueryReader {
         return values;
     }
 
-    private static Object scalar(String text, Scalar scalar) {
+    static Object scalar(String text, Scalar scalar) {
         try {
             return switch (scalar) {
                 case STRING -> text;

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.core.SdkRequest;
+import software.amazon.awssdk.core.protocol.MarshallLocation;
 import software.amazon.awssdk.core.protocol.MarshallingKnownType;
 import software.amazon.awssdk.core.traits.DefaultValueTrait;
 import software.amazon.awssdk.core.traits.ListTrait;
@@ -178,6 +179,11 @@ public sealed interface Shape {
 
         public Shape shape() {
             return shape;
+        }
+
+        /** Where a REST service carries it. */
+        MarshallLocation location() {
+            return field.location();
         }
 
         public Structure owner() {

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.core.protocol.MarshallLocation;
 
-/** Writes model objects as the XML of awsQuery and ec2Query. */
+/** Writes model objects as the XML of awsQuery, ec2Query and restXml. */
 final class XmlWriter {
     private final StringBuilder out = new StringBuilder(512);
     private final @Nullable String elementName;
@@ -52,7 +53,7 @@ final class XmlWriter {
     XmlWriter members(Structure structure, Object owner) {
         for (Member member : structure.members().values()) {
             Object value = member.value(owner);
-            if (value != null) {
+            if (value != null && member.location() == MarshallLocation.PAYLOAD) {
                 value(member.responseName(), member.shape(), value);
             }
         }
