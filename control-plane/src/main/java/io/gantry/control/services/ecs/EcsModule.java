@@ -45,6 +45,7 @@ public final class EcsModule implements ServiceModule {
         }
     }
 
+    private final Settings settings;
     private final Sessions sessions;
     private final CommandChannels channels;
     private final Telemetry telemetry;
@@ -54,6 +55,7 @@ public final class EcsModule implements ServiceModule {
 
     /** Starts the agent sessions. */
     public EcsModule(NodeContext node, Settings settings) {
+        this.settings = settings;
         Replica replica = node.replica();
         CommandLog commands = node.commands();
         Clock clock = node.clock();
@@ -109,6 +111,10 @@ public final class EcsModule implements ServiceModule {
     @Override
     public List<Controller> controllers() {
         return List.of(controllers, balancers);
+    }
+
+    public Settings settings() {
+        return settings;
     }
 
     /** The agents that are connected to this node. */

@@ -19,7 +19,7 @@ public record HookTargets(Map<String, URI> functions) {
     }
 
     /** The address of a hook; null if nobody has told any. */
-    @Nullable URI address(@Nullable String target) {
+    public @Nullable URI address(@Nullable String target) {
         if (target == null) {
             return null;
         }

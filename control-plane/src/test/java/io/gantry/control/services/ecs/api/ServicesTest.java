@@ -301,7 +301,7 @@ class ServicesTest {
                 r -> r.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets("s"))));
         refused(
                 "'deploymentController' with value",
-                r -> r.deploymentController(d -> d.type("CODE_DEPLOY")));
+                r -> r.deploymentController(d -> d.type("OTHER")));
         refused(
                 "alarms.enable'",
                 r ->

@@ -123,7 +123,7 @@ final class ExternalRules {
     }
 
     /** What only the deployments of ECS itself have. */
-    private static void refuseOfEcs(DeploymentConfiguration configuration) {
+    static void refuseOfEcs(DeploymentConfiguration configuration) {
         var breaker = configuration.deploymentCircuitBreaker();
         if (breaker != null && Boolean.TRUE.equals(breaker.enable())) {
             throw ApiErrors.invalid("Deployment circuit breaker" + ONLY_ECS);

@@ -73,6 +73,10 @@ final class ServiceRules {
     static void check(CreateServiceRequest request) {
         Function<String, EcsException> invalid = ApiErrors::invalid;
         ExternalRules.check(request);
+        if (CodeDeployRules.isCodeDeploy(request.deploymentController())
+                && !Members.isNothing(request.serviceConnectConfiguration())) {
+            throw CodeDeployRules.unsupported("Service Connect");
+        }
         boolean external = ExternalRules.isExternal(request.deploymentController());
         Placement.launchType(request.launchTypeAsString(), ApiErrors::client);
         if (request.launchType() != null && !request.capacityProviderStrategy().isEmpty()) {
@@ -125,7 +129,8 @@ final class ServiceRules {
     private static void checkController(@Nullable DeploymentController controller) {
         if (controller != null
                 && !"ECS".equals(controller.typeAsString())
-                && !ExternalRules.isExternal(controller)) {
+                && !ExternalRules.isExternal(controller)
+                && !CodeDeployRules.isCodeDeploy(controller)) {
             throw Members.unsupported(
                     "deploymentController", controller.typeAsString(), ApiErrors::invalid);
         }

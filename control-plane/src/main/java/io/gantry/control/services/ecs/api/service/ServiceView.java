@@ -24,8 +24,6 @@ import software.amazon.awssdk.services.ecs.model.TaskSet;
 /** Services as ECS describes them. */
 final class ServiceView {
     private static final DeploymentController ECS = controller(DeploymentControllerType.ECS);
-    private static final DeploymentController EXTERNAL =
-            controller(DeploymentControllerType.EXTERNAL);
 
     private final EcsArns names;
     private final Releases releases;
@@ -45,7 +43,8 @@ final class ServiceView {
                         .loadBalancers(new ArrayList<>(service.spec().loadBalancers()))
                         .serviceRegistries(List.of())
                         // Only if this is told, Terraform (provider 6) follows deployments.
-                        .deploymentController(service.external() ? EXTERNAL : ECS)
+                        .deploymentController(
+                                service.external() ? service.spec().deploymentController() : ECS)
                         .status(service.status().name())
                         .desiredCount(service.desiredCount())
                         .runningCount(deployments.stream().mapToInt(Deployment::running).sum())

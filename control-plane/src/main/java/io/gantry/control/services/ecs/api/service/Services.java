@@ -89,6 +89,7 @@ public final class Services {
                 row == null
                         ? ExternalRules.bare(ServiceRules.spec(request, null, names.root()))
                         : spec(state, request, cluster, row);
+        CodeDeployRules.validate(spec, state.level());
         if (row != null) {
             LoadBalancerRules.validate(state, spec, row.definition());
         }
@@ -161,6 +162,11 @@ public final class Services {
         String cluster = refs.cluster(state, request.cluster()).name();
         ServiceKey key = refs.service(cluster, request.service());
         Service service = active(state, key);
+        if (request.deploymentController() == null
+                ? service.codeDeploy()
+                : CodeDeployRules.isCodeDeploy(request.deploymentController())) {
+            return underCodeDeploy(state, service, request);
+        }
         if (staysExternal(service, request)) {
             return external(service, request);
         }
@@ -241,6 +247,29 @@ public final class Services {
             Service service, UpdateServiceRequest request) {
         ExternalRules.check(service.spec(), service.external(), request);
         var before = service.external() ? service.spec() : ExternalRules.bare(service.spec());
+        return withTaskSets(service, before, request);
+    }
+
+    private static ServiceCommand.UpdateService underCodeDeploy(
+            ClusterState state, Service service, UpdateServiceRequest request) {
+        EcsArns names = EcsArns.of(state);
+        String definition =
+                request.taskDefinition() == null
+                        ? null
+                        : names.taskDefinition(
+                                new Refs(names)
+                                        .activeDefinition(state, request.taskDefinition())
+                                        .key());
+        CodeDeployRules.validate(service.spec(), request, definition);
+        var update = withTaskSets(service, service.spec(), request);
+        CodeDeployRules.validate(update.spec(), state.level());
+        return update;
+    }
+
+    private static ServiceCommand.UpdateService withTaskSets(
+            Service service,
+            software.amazon.awssdk.services.ecs.model.Service before,
+            UpdateServiceRequest request) {
         var spec =
                 RebalancingRules.change(
                         ServiceRules.spec(before, request, before.taskDefinition()),

@@ -57,12 +57,33 @@ public final class TaskSets {
         ClusterState state = quorum.fresh();
         var refs = new Refs(EcsArns.of(state));
         ServiceKey key = refs.service(refs.cluster(state, cluster).name(), service);
+        rejectCodeDeploy(state, key);
         return new Ref(key, refs.taskSet(key, taskSet));
+    }
+
+    private static void rejectCodeDeploy(ClusterState state, ServiceKey key) {
+        Service service = state.services().get(key);
+        if (service != null && service.codeDeploy()) {
+            throw ApiErrors.invalid(
+                    "The task sets of a service with a CODE_DEPLOY deployment controller are managed by AWS CodeDeploy.");
+        }
     }
 
     public CreateTaskSetResponse create(CreateTaskSetRequest request) {
         TaskSetRules.check(request);
         ClusterState state = quorum.fresh();
+        ServiceCommand.CreateTaskSet create = command(state, request, context.ids().deployment());
+        rejectCodeDeploy(state, create.service());
+        Reply reply = quorum.accept(create);
+        long number = reply instanceof EcsReply.TaskSetMade made ? made.number() : 0;
+        return CreateTaskSetResponse.builder()
+                .taskSet(described(new Ref(create.service(), number), true))
+                .build();
+    }
+
+    /** Validates a new task set against the state, and returns the command that creates it. */
+    public static ServiceCommand.CreateTaskSet command(
+            ClusterState state, CreateTaskSetRequest request, long number) {
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
         Cluster cluster = refs.cluster(state, request.cluster());
@@ -89,21 +110,14 @@ public final class TaskSets {
                         .scale(TaskSetRules.scale(request.scale()))
                         .build();
         LoadBalancerRules.validate(state, spec, row.definition());
-        Reply reply =
-                quorum.accept(
-                        new ServiceCommand.CreateTaskSet(
-                                key,
-                                context.ids().deployment(),
-                                row.key(),
-                                capacity.on(spec),
-                                Tags.checked(request.tags(), GantryTag.Place.TASK_SET),
-                                Tokens.of(
-                                        "CreateTaskSet", key.toString(), request.clientToken(), 36),
-                                JsonForm.fingerprint(request)));
-        long number = reply instanceof EcsReply.TaskSetMade made ? made.number() : 0;
-        return CreateTaskSetResponse.builder()
-                .taskSet(described(new Ref(key, number), true))
-                .build();
+        return new ServiceCommand.CreateTaskSet(
+                key,
+                number,
+                row.key(),
+                capacity.on(spec),
+                Tags.checked(request.tags(), GantryTag.Place.TASK_SET),
+                Tokens.of("CreateTaskSet", key.toString(), request.clientToken(), 36),
+                JsonForm.fingerprint(request));
     }
 
     public UpdateTaskSetResponse update(UpdateTaskSetRequest request) {

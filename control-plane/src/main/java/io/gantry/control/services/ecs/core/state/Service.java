@@ -169,7 +169,14 @@ public record Service(
     /** Whether somebody else than ECS deploys it, by task sets. */
     public boolean external() {
         DeploymentController controller = spec().deploymentController();
-        return controller != null && controller.type() == DeploymentControllerType.EXTERNAL;
+        return codeDeploy()
+                || (controller != null && controller.type() == DeploymentControllerType.EXTERNAL);
+    }
+
+    /** Whether CodeDeploy manages its task sets. */
+    public boolean codeDeploy() {
+        DeploymentController controller = spec().deploymentController();
+        return controller != null && controller.type() == DeploymentControllerType.CODE_DEPLOY;
     }
 
     /** Whether each of its revisions, or task sets, has tasks of its own. */

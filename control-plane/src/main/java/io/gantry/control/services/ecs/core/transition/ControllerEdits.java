@@ -54,10 +54,13 @@ final class ControllerEdits {
 
     /**
      * Somebody else deploys it from now on: what ECS has deployed is a task set that does not
-     * serve, so that it can be deleted.
+     * serve, so that it can be deleted. Under CodeDeploy it is the primary task set.
      */
-    private Service handedOver(Service before, Service after) {
+    Service handedOver(Service before, Service after) {
         var set = TaskSet.of(before.spec(), edit.nowMillis);
+        if (after.codeDeploy()) {
+            set = set.becoming(TaskSet.Status.PRIMARY);
+        }
         Deployment again = again(after.primary());
         return after.withDeployments(List.of(again.as(set, after.desiredCount(), edit.nowMillis)));
     }

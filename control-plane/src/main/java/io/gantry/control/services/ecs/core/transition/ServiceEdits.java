@@ -93,8 +93,10 @@ final class ServiceEdits {
                         create.tags(),
                         edit.nowMillis,
                         known == null ? 1 : known.version() + 1);
-        edit.serviceRows()
-                .put(create.service(), made.deployments().isEmpty() ? made : releases.begin(made));
+        if (made.codeDeploy()) {
+            made = controllers.handedOver(made, made);
+        }
+        edit.serviceRows().put(create.service(), made.external() ? made : releases.begin(made));
         new DaemonEdits(edit).changed(create.service());
         remember(create);
         String cluster = create.service().cluster();
@@ -248,7 +250,10 @@ final class ServiceEdits {
                     Cause.INVALID_PARAMETER,
                     "The service cannot be stopped while it is scaled above 0.");
         }
-        if (known.external() && !known.deployments().isEmpty() && !delete.force()) {
+        if (known.external()
+                && !known.codeDeploy()
+                && !known.deployments().isEmpty()
+                && !delete.force()) {
             return Transaction.refused(
                     Cause.INVALID_PARAMETER,
                     "The service cannot be stopped while deployments are active.");
@@ -341,6 +346,9 @@ final class ServiceEdits {
                     service.external()
                             ? taskSets.settle(service)
                             : progressed(withoutFinished(releases.settle(settled)));
+            if (!settled.byLanes()) {
+                new TrafficEdits(edit).followTasks(settled);
+            }
         } else if (isIdle(settled)) {
             settled = settled.becoming(LifeStatus.INACTIVE).withDeployments(List.of());
             edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_SERVICE, key);

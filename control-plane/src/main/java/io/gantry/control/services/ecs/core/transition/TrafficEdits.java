@@ -11,7 +11,12 @@ import io.gantry.control.services.ecs.core.state.Staging;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskSet;
 import io.gantry.control.services.elb.core.ForwardActions;
+import io.gantry.control.services.elb.core.TargetRow;
+import io.gantry.control.services.elb.core.Targets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -112,6 +117,44 @@ final class TrafficEdits {
     /** Sends all traffic to the revision that a rolling deployment has gone back to. */
     void restore(Service service) {
         var _ = shift(service.key(), service.primary().number(), null);
+    }
+
+    /**
+     * Keeps the traffic of a rolling deployment on the target groups with the most healthy targets,
+     * the newest revision's in a tie. Revisions use different groups after a stopped deployment by
+     * stages, and the scheduler stops tasks without regard to their group.
+     */
+    void followTasks(Service service) {
+        if (service.deployments().size() < 2) {
+            return;
+        }
+        var revisions = new LinkedHashMap<List<String>, Long>();
+        for (Deployment each : service.deployments()) {
+            ServiceRevision revision = revision(service.key(), each.number());
+            if (revision != null && revision.targetGroups() != null) {
+                revisions.putIfAbsent(revision.targetGroups(), each.number());
+            }
+        }
+        if (revisions.size() > 1) {
+            var serving =
+                    Collections.max(
+                            revisions.entrySet(),
+                            Comparator.comparingLong(entry -> healthyTargets(entry.getKey())));
+            var _ = shift(service.key(), serving.getValue(), null);
+        }
+    }
+
+    private long healthyTargets(List<String> groups) {
+        return groups.stream()
+                .mapToLong(
+                        group ->
+                                Targets.ofGroup(edit.tx, group)
+                                        .filter(
+                                                target ->
+                                                        target.health() == TargetRow.Health.HEALTHY)
+                                        .count())
+                .min()
+                .orElse(0);
     }
 
     private @Nullable String shift(ServiceKey service, long number, @Nullable Staging staging) {
