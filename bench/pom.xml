@@ -22,6 +22,10 @@
             <artifactId>control-plane</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.gantry</groupId>
+            <artifactId>worker</artifactId>
+        </dependency>
+        <dependency>
             <groupId>com.github.docker-java</groupId>
             <artifactId>docker-java-core</artifactId>
         </dependency>

@@ -91,6 +91,9 @@ prepare_bench() {
             require_engine
             start_dockerd
             ;;
+        proxy)
+            require_commands haproxy:haproxy wrk:wrk openssl:openssl
+            ;;
         network)
             require_commands iperf3:iperf3
             require_engine

@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
             StartBench.class,
             ScaleBench.class,
             LogsBench.class,
-            NetworkBench.class
+            NetworkBench.class,
+            ProxyBench.class
         })
 public final class BenchCommand {
     BenchCommand() {}

@@ -1,6 +1,7 @@
 package io.gantry.worker.dataplane;
 
 import io.gantry.common.disk.PrivateDirectory;
+import io.gantry.worker.network.WiredNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -79,7 +80,7 @@ public final class DataPlaneProcess {
     }
 
     /** Starts it in a session of its own, without the worker's environment and its keys. */
-    void start() throws IOException {
+    public Process start() throws IOException {
         PrivateDirectory.ensure(files.directory());
         Files.deleteIfExists(files.status());
         var command = new ArrayList<String>();
@@ -96,6 +97,13 @@ public final class DataPlaneProcess {
                         .redirectOutput(files.directory().resolve("output").toFile());
         builder.environment().keySet().retainAll(List.of("PATH", "LANG", "LC_ALL"));
         child = builder.start();
+        return child;
+    }
+
+    /** Writes a desired state that has only these nodes. */
+    public void desire(long sequence, List<WiredNode> nodes) throws IOException {
+        PrivateDirectory.ensure(files.directory());
+        DataPlaneFiles.write(files.desired(), new DataPlaneFiles.Desired(sequence, nodes));
     }
 
     /** Ends the process, if there is one, and waits for that. */
