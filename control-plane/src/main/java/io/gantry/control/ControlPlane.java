@@ -243,6 +243,7 @@ public final class ControlPlane implements AutoCloseable {
                                                 ActionClass.AGENT_MODIFY.operations())),
                         apis,
                         observer(metrics, audit));
+        context.calls().bind(dispatcher, virtualThreads, outbound::post);
         Map<String, OperatorCall> operatorCalls =
                 operatorCalls(raft, peerClient, commands, ids, random);
         operatorCalls.putAll(new FaultCalls(raft, commands, apis, random).byName());

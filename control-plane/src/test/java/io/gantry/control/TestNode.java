@@ -8,6 +8,7 @@ import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.MemoryHttpClient;
 import io.gantry.common.wire.SigV4;
+import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.crypto.Keyring;
@@ -63,6 +64,10 @@ public final class TestNode {
     /** Fetches the keys of identity providers. */
     public DocumentFetcher documents = DocumentFetcher.OFFLINE;
 
+    /** Answers the posts of services to users' addresses. */
+    public NodeCalls.Webhooks webhooks =
+            (_, _, _, _) -> CompletableFuture.failedFuture(new IOException("no network"));
+
     /** A new installation at the latest feature level. */
     public TestNode() {
         this(State.EMPTY);
@@ -115,6 +120,12 @@ public final class TestNode {
                         Modules.authorization(context, logic.modules()),
                         Modules.apis(logic.modules()),
                         (_, _, _, _) -> {});
+        context.calls()
+                .bind(
+                        dispatcher,
+                        time::run,
+                        (target, headers, body, timeout) ->
+                                webhooks.post(target, headers, body, timeout));
         time.advance(Duration.ofMillis(1));
     }
 

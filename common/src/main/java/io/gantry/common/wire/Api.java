@@ -195,7 +195,7 @@ public final class Api {
                         .anyMatch(model -> isRequest(model + '.' + operation + "Request"));
     }
 
-    private Set<String> models() {
+    Set<String> models() {
         return operations.values().stream()
                 .map(served -> served.request().getPackageName())
                 .collect(Collectors.toUnmodifiableSet());

@@ -11,6 +11,7 @@ import io.gantry.common.wire.WireException.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -112,6 +113,17 @@ public final class Dispatcher {
         return new Exchange(request).answer();
     }
 
+    /**
+     * Runs an operation for a caller within this process, and blocks as its handler does.
+     *
+     * @param headers by lower-case name
+     * @throws AwsServiceException with the status, code and message that a client would get
+     */
+    public SdkPojo call(Identity caller, SdkPojo input, Map<String, String> headers) {
+        var request = new HttpRequest("POST", "/", null, headers::get, new byte[0], "", true);
+        return new Exchange(request).call(caller, input);
+    }
+
     /** One request on its way to the reply. */
     private final class Exchange {
         private final long startNanos = System.nanoTime();
@@ -137,6 +149,38 @@ public final class Dispatcher {
                 return sent(reply);
             } catch (Throwable problem) {
                 return sent(fail(failure(problem)));
+            }
+        }
+
+        private SdkPojo call(Identity caller, SdkPojo given) {
+            Api api = directory.byModels().get(given.getClass().getPackageName());
+            String name = given.getClass().getSimpleName().replaceFirst("Request$", "");
+            var found = new Call(api, name, _ -> given);
+            call = found;
+            identity = caller;
+            operation = api == null ? null : api.operation(name);
+            try {
+                SdkPojo answer = run(found, caller);
+                SdkPojo model = answer instanceof JsonAnswer written ? written.model() : answer;
+                output = model;
+                observe("OK", null);
+                return model;
+            } catch (RuntimeException | AssertionError problem) {
+                Failure failure = failure(problem);
+                String code =
+                        api != null && api.targetPrefix() == null && !api.xmlNamespace().isEmpty()
+                                ? failure.queryCode()
+                                : failure.code();
+                observe(code, new Problem(code, failure.message()));
+                throw AwsServiceException.builder()
+                        .statusCode(failure.status())
+                        .cause(problem)
+                        .awsErrorDetails(
+                                AwsErrorDetails.builder()
+                                        .errorCode(code)
+                                        .errorMessage(failure.message())
+                                        .build())
+                        .build();
             }
         }
 

@@ -41,14 +41,17 @@ sealed interface Protocol permits JsonProtocol, CborProtocol, QueryProtocol, Res
         }
     }
 
-    /** The services by the three ways in which requests address them. */
+    /** The services by the ways in which requests address them. */
     record Directory(
             Map<String, Api> byTarget,
             Map<String, Api> byVersion,
-            Map<String, RestProtocol> bySigningName) {
+            Map<String, RestProtocol> bySigningName,
+            Map<String, Api> byModels) {
 
         static Directory of(Collection<Api> apis) {
-            var directory = new Directory(new HashMap<>(), new HashMap<>(), new HashMap<>());
+            var directory =
+                    new Directory(
+                            new HashMap<>(), new HashMap<>(), new HashMap<>(), new HashMap<>());
             for (Api api : apis) {
                 directory.add(api);
             }
@@ -56,6 +59,7 @@ sealed interface Protocol permits JsonProtocol, CborProtocol, QueryProtocol, Res
         }
 
         private void add(Api api) {
+            api.models().forEach(models -> byModels.put(models, api));
             if (api.isRest()) {
                 bySigningName.put(api.signingName(), new RestProtocol(api));
             }

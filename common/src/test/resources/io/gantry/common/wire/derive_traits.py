@@ -24,6 +24,12 @@ HEADER = """\
 # the same for the elements of a list. An exception: ! class, code, status, shape.
 """
 
+BOTOCORE_NAMES = {
+    "applicationautoscaling": "application-autoscaling",
+    "elasticloadbalancingv2": "elbv2",
+    "eventbridge": "events",
+}
+
 
 def load(service):
     root = os.path.join(os.path.dirname(botocore.__file__), "data", service)
@@ -81,7 +87,9 @@ def walk(shapes, name, known, lines, sdk_name=None):
 def error(name, shape, known, query):
     stem = re.sub("(Fault|Error)$", "", name)
     candidates = [name, name + "Exception", stem + "Exception"]
-    owner = next(known[c.lower()] for c in candidates if c.lower() in known)
+    owner = next((known[c.lower()] for c in candidates if c.lower() in known), None)
+    if owner is None:  # The SDK leaves out errors that no operation returns.
+        return None
     described = shape.get("error", {})
     code = described.get("code", name) if query else name
     status = described.get("httpStatusCode", 500 if shape.get("fault") else 400)
@@ -92,12 +100,14 @@ def error(name, shape, known, query):
 
 
 def main(service, jar, target):
-    model = load({"elasticloadbalancingv2": "elbv2"}.get(service, service))
+    model = load(BOTOCORE_NAMES.get(service, service))
     known, shapes, lines = classes(jar, service), model["shapes"], {}
     for operation, described in model["operations"].items():
         if "input" in described:
             walk(shapes, described["input"]["shape"], known, lines, operation + "Request")
-    query = model["metadata"]["protocol"] == "query"
+    query = not {"query", "rest-xml"}.isdisjoint(
+        model["metadata"].get("protocols", [model["metadata"]["protocol"]])
+    )
     errors = [error(n, s, known, query) for n, s in shapes.items() if s.get("exception")]
     with open(target, "w") as out:
         version = importlib.metadata.version("botocore")

@@ -30,7 +30,36 @@ public record NodeContext(
         Loops loops,
         Waiting waiting,
         Storage storage,
-        Keyring keyring) {
+        Keyring keyring,
+        NodeCalls calls) {
+    /** A node whose calls are bound later, or never. */
+    public NodeContext(
+            String node,
+            CommandLog commands,
+            Replica replica,
+            LiveStore live,
+            Clock clock,
+            IdSource ids,
+            RandomGenerator random,
+            Loops loops,
+            Waiting waiting,
+            Storage storage,
+            Keyring keyring) {
+        this(
+                node,
+                commands,
+                replica,
+                live,
+                clock,
+                ids,
+                random,
+                loops,
+                waiting,
+                storage,
+                keyring,
+                new NodeCalls());
+    }
+
     /**
      * Where bulk data is kept.
      *

@@ -1,5 +1,6 @@
 package io.gantry.control.http;
 
+import io.gantry.control.aws.NodeCalls.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -35,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutboundClient implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
-
-    /** A complete response. */
-    public record Response(int status, String body) {}
 
     private record Transport(Vertx vertx, HttpClient http) {}
 

@@ -1,0 +1,88 @@
+package io.gantry.control.aws;
+
+import io.gantry.common.wire.Dispatcher;
+import io.gantry.common.wire.Identity;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkPojo;
+
+/** The calls that services make on a user's behalf: to this node's operations, and to webhooks. */
+public final class NodeCalls {
+    private static final String USER_AGENT = "gantry";
+
+    /** A complete response of a webhook. */
+    public record Response(int status, String body) {}
+
+    /** Posts to an address that a user chose, under the outbound policy. */
+    public interface Webhooks {
+        CompletableFuture<Response> post(
+                URI target, Map<String, String> headers, String body, Duration timeout);
+    }
+
+    private record Binding(Dispatcher dispatcher, Executor executor, Webhooks webhooks) {}
+
+    private volatile @Nullable Binding binding;
+
+    /**
+     * Connects this to the node's operations, which are created later. Until then all calls fail
+     * with status 503.
+     *
+     * @param executor runs operations, which block
+     */
+    public void bind(Dispatcher dispatcher, Executor executor, Webhooks webhooks) {
+        binding = new Binding(dispatcher, executor, webhooks);
+    }
+
+    /**
+     * Calls an operation with authorization, validation and audit, as a client would. Completes on
+     * any thread; a failure is an {@link AwsServiceException} with a status and {@code
+     * awsErrorDetails}.
+     *
+     * @param token at most 128 visible ASCII characters; an equal request with the same token takes
+     *     effect once, as an SDK's retry does, also on another node
+     */
+    public <R extends SdkPojo> CompletableFuture<R> call(
+            Identity caller, SdkPojo request, Class<R> response, @Nullable String token) {
+        Binding bound = binding;
+        if (bound == null) {
+            return starting();
+        }
+        Map<String, String> headers =
+                token == null
+                        ? Map.of("user-agent", USER_AGENT)
+                        : Map.of("user-agent", USER_AGENT, CallTokens.INVOCATION, token);
+        return CompletableFuture.supplyAsync(
+                () -> response.cast(bound.dispatcher().call(caller, request, headers)),
+                bound.executor());
+    }
+
+    /** See {@link Webhooks#post}. */
+    public CompletableFuture<Response> post(
+            URI target, Map<String, String> headers, String body, Duration timeout) {
+        Binding bound = binding;
+        return bound == null ? starting() : bound.webhooks().post(target, headers, body, timeout);
+    }
+
+    /** The error of a failed {@link #call}. */
+    public static AwsServiceException error(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof AwsServiceException error
+                ? error
+                : AwsErrors.unavailable(String.valueOf(cause));
+    }
+
+    /** Whether the same call may succeed later. */
+    public static boolean isRetryable(AwsServiceException error) {
+        return error.statusCode() >= 500 || error.isThrottlingException();
+    }
+
+    private static <T> CompletableFuture<T> starting() {
+        return CompletableFuture.failedFuture(AwsErrors.unavailable("The node is starting."));
+    }
+}
