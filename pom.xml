@@ -48,6 +48,7 @@
         <bouncycastle.version>1.82</bouncycastle.version>
         <logback.version>1.5.38</logback.version>
         <nimbus.version>10.10</nimbus.version>
+        <dnsjava.version>3.7.1</dnsjava.version>
         <picocli.version>4.7.7</picocli.version>
         <ratis.version>3.3.0</ratis.version>
         <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
@@ -119,6 +120,11 @@
                 <groupId>com.google.re2j</groupId>
                 <artifactId>re2j</artifactId>
                 <version>${re2j.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dnsjava</groupId>
+                <artifactId>dnsjava</artifactId>
+                <version>${dnsjava.version}</version>
             </dependency>
 
             <!-- At run time only the SDK's model classes are needed, not its HTTP clients. -->

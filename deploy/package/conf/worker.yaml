@@ -83,6 +83,9 @@ credentials-file: /etc/gantry/credentials
 # Free addresses of the LAN for load balancers, the same on all its workers; needs keepalived.
 #balancer-range: 192.168.1.224/28
 
+# An address of this machine, with an optional port, at which it answers for public DNS zones.
+#dns-listener: 192.168.1.10
+
 # What the worker runs, told on localhost; 0 for nowhere.
 #introspection-port: 51678
 

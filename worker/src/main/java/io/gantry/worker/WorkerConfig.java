@@ -108,6 +108,7 @@ public record WorkerConfig(
                     "TUNNEL_PORT",
                     "PUBLIC_RANGE",
                     "BALANCER_RANGE",
+                    "DNS_LISTENER",
                     "ENGINE_AUTH_TYPE",
                     "ENGINE_AUTH_DATA",
                     "IMAGE_PULL_INACTIVITY_TIMEOUT",

@@ -2,10 +2,12 @@ package io.gantry.common.acs;
 
 import static java.util.Objects.requireNonNull;
 
+import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.NodeReport;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A frame of the agent communication channel. The wire's {@code type} is the record's name. */
@@ -329,11 +331,13 @@ public sealed interface AcsMessage {
      *
      * @param sequence the number of the last command of the state that it was rendered from
      */
-    record GantryNetworkMessage(List<VpcNetwork> vpcs, List<BalancerNode> balancers, long sequence)
+    record GantryNetworkMessage(
+            List<VpcNetwork> vpcs, List<BalancerNode> balancers, DnsConfig dns, long sequence)
             implements AcsMessage {
         public GantryNetworkMessage {
             vpcs = List.copyOf(vpcs);
             balancers = List.copyOf(balancers);
+            dns = Objects.requireNonNullElse(dns, DnsConfig.NONE);
         }
     }
 

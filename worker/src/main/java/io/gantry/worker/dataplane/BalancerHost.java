@@ -9,6 +9,7 @@ import io.gantry.common.traffic.NodeReport;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
 import io.gantry.worker.dataplane.DataPlaneFiles.Status;
 import io.gantry.worker.network.VpcNetworks;
+import io.gantry.worker.network.WiredNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The worker's side of its data plane: wires the nodes, writes the desired state, keeps the process
- * running and passes its status on. It polls only while there are nodes.
+ * running and passes its status on. The process runs, and is polled, only while it has something to
+ * serve.
  */
 public final class BalancerHost implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BalancerHost.class);
@@ -69,7 +71,7 @@ public final class BalancerHost implements AutoCloseable {
 
     /** Replaces the desired state of VPCs and balancers; returns at once. */
     public void update(GantryNetworkMessage message) {
-        networks.update(message.vpcs());
+        networks.update(message.vpcs(), message.dns());
         pending.set(message);
         loop.run(this::reconcile);
     }
@@ -91,7 +93,7 @@ public final class BalancerHost implements AutoCloseable {
             return;
         }
         if (!errors.isEmpty() && !errors.equals(wiringErrors)) {
-            log.atWarn().addKeyValue("errors", errors).log("load balancers not applied, retrying");
+            log.atWarn().addKeyValue("errors", errors).log("data plane not applied, retrying");
         }
         if (failed || !errors.isEmpty()) {
             pending.compareAndSet(null, message);
@@ -106,13 +108,17 @@ public final class BalancerHost implements AutoCloseable {
 
     private void apply(GantryNetworkMessage message, Map<String, String> errors)
             throws IOException, InterruptedException {
-        if (!message.balancers().isEmpty()) {
+        boolean running = Files.exists(files.desired());
+        List<WiredNode> wired =
+                running || !message.balancers().isEmpty()
+                        ? networks.wire(message.balancers(), errors)
+                        : List.of();
+        var desired =
+                new Desired(message.sequence(), wired, networks.nameServers(message.dns(), errors));
+        if (!desired.isEmpty() || !message.balancers().isEmpty()) {
             PrivateDirectory.ensure(files.directory());
-            var desired =
-                    new Desired(message.sequence(), networks.wire(message.balancers(), errors));
             DataPlaneFiles.write(files.desired(), desired);
-        } else if (Files.exists(files.desired())) {
-            networks.wire(List.of(), errors);
+        } else if (running) {
             process.stop();
             started = false;
             exited = false;

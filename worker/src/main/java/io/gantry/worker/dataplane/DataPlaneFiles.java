@@ -2,6 +2,7 @@ package io.gantry.worker.dataplane;
 
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.traffic.NodeReport;
+import io.gantry.worker.network.WiredNameServer;
 import io.gantry.worker.network.WiredNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
@@ -21,7 +23,18 @@ record DataPlaneFiles(Path directory) {
      *
      * @param sequence the control plane's position in its log; orders the files of two workers
      */
-    record Desired(long sequence, List<WiredNode> nodes) {}
+    record Desired(long sequence, List<WiredNode> nodes, List<WiredNameServer> nameServers) {
+        static final Desired NOTHING = new Desired(0, List.of(), List.of());
+
+        Desired {
+            nameServers = Objects.requireNonNullElse(nameServers, List.of());
+        }
+
+        /** Whether there is nothing to serve, so that no process is needed. */
+        boolean isEmpty() {
+            return nodes.isEmpty() && nameServers.isEmpty();
+        }
+    }
 
     /** What the data plane writes. */
     record Status(List<NodeReport> nodes) {}

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The data-plane process. It serves the nodes in the desired state until that file is deleted. */
+/** The data-plane process. It serves the desired state until that file is deleted. */
 public final class DataPlaneMain {
     private static final Logger log = LoggerFactory.getLogger(DataPlaneMain.class);
     private static final Duration POLL = Duration.ofMillis(100);
@@ -29,7 +29,8 @@ public final class DataPlaneMain {
     private final Keepalived keepalived;
     private final Vertx host = Transports.inHost();
     private final Map<String, ServedNode> served = new TreeMap<>();
-    private Desired desired = new Desired(0, List.of());
+    private final ServedNames names = new ServedNames();
+    private Desired desired = Desired.NOTHING;
     private String desiredVersion = "";
     private @Nullable Status written;
     private String lastFailure = "";
@@ -65,6 +66,7 @@ public final class DataPlaneMain {
             }
             Thread.sleep(POLL);
         }
+        names.close();
         keepalived.close();
         served.values().forEach(ServedNode::close);
         log.atInfo().log("data plane stopped");
@@ -88,6 +90,7 @@ public final class DataPlaneMain {
                     });
             served.keySet().retainAll(ids);
         }
+        names.reconcile(desired.nameServers());
         for (WiredNode wired : desired.nodes()) {
             served.computeIfAbsent(
                             wired.node().id(),

@@ -103,7 +103,8 @@ public final class DataPlaneProcess {
     /** Writes a desired state that has only these nodes. */
     public void desire(long sequence, List<WiredNode> nodes) throws IOException {
         PrivateDirectory.ensure(files.directory());
-        DataPlaneFiles.write(files.desired(), new DataPlaneFiles.Desired(sequence, nodes));
+        DataPlaneFiles.write(
+                files.desired(), new DataPlaneFiles.Desired(sequence, nodes, List.of()));
     }
 
     /** Ends the process, if there is one, and waits for that. */

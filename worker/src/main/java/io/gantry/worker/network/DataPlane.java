@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.common.traffic.BalancerNode;
@@ -11,9 +12,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reconciles a worker's namespaces, devices and rules with the desired state. Not thread-safe. */
 public final class DataPlane {
@@ -24,6 +27,7 @@ public final class DataPlane {
     private final Map<String, Router> routers = new HashMap<>();
     private final Map<String, VpcNetwork> applied = new HashMap<>();
     private final Map<String, WiredNode> wired = new HashMap<>();
+    private Set<Integer> resolving = Set.of();
     private String appliedHostRules = "";
     private String appliedListeners = "";
 
@@ -56,7 +60,10 @@ public final class DataPlane {
         for (VpcNetwork vpc : vpcs) {
             String name = names.router(vpc);
             try {
-                reconcile(name, new LocalVpc(vpc, tunnel));
+                var view = new LocalVpc(vpc, tunnel);
+                reconcile(name, view);
+                Objects.requireNonNull(routers.get(name))
+                        .routeQueries(view, resolving.contains(vpc.vni()));
             } catch (IOException | IllegalArgumentException failure) {
                 errors.put(vpc.id(), String.valueOf(failure.getMessage()));
             }
@@ -161,6 +168,25 @@ public final class DataPlane {
             throw new IOException(vpc.id() + " has no router on this worker");
         }
         router.attach(eni, mac, namespace);
+    }
+
+    /** Sets, by VNI, the VPCs whose DNS queries the next reconciliation sends to the data plane. */
+    void resolveIn(Set<Integer> vnis) {
+        resolving = vnis;
+    }
+
+    /** The resolver of a VPC; null if it has no router. */
+    @Nullable WiredNameServer resolver(DnsConfig dns, DnsConfig.VpcZones zones) {
+        String name = names.routerPrefix() + zones.vni();
+        Router router = routers.get(name);
+        return router == null
+                ? null
+                : new WiredNameServer(
+                        NetworkNames.NAMESPACES.resolve(name).toString(),
+                        router.uplink().routerAddress(),
+                        ResolverRoute.PORT,
+                        dns.select(zones.privateZones()),
+                        dns.select(zones.publicZones()));
     }
 
     /** Gives a balancer node its namespace, unless it has one. */

@@ -1,7 +1,7 @@
 package io.gantry.worker.network;
 
 import io.gantry.common.config.Settings;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param tunnelAddress the address of this machine at which other workers reach it
  * @param publicRange the CIDR from which tasks get public addresses; null if they get none
  * @param balancerRange the CIDR of the load balancers that this worker can host; null for none
+ * @param dnsListener where it answers for public zones; null if it does not
  */
 public record NetworkSettings(
         Mode mode,
         String tunnelAddress,
         int tunnelPort,
         @Nullable String publicRange,
-        @Nullable String balancerRange) {
+        @Nullable String balancerRange,
+        @Nullable DnsListener dnsListener) {
     private static final int DEFAULT_TUNNEL_PORT = 8703;
 
     /** How the worker runs tasks in network mode awsvpc. */
@@ -37,12 +39,16 @@ public record NetworkSettings(
                     "TUNNEL_ADDRESS",
                     "awsvpc needs the IPv4 address at which other workers reach this machine");
         }
+        if (mode == Mode.DISABLED && settings.raw("DNS_LISTENER") != null) {
+            settings.refuse("DNS_LISTENER", "needs the setting awsvpc, which is disabled");
+        }
         return new NetworkSettings(
                 mode,
                 address == null ? "127.0.0.1" : address,
                 settings.integer("TUNNEL_PORT", DEFAULT_TUNNEL_PORT, 1, 65_535),
                 read(settings, "PUBLIC_RANGE", NetworkSettings::range),
-                read(settings, "BALANCER_RANGE", NetworkSettings::balancerRange));
+                read(settings, "BALANCER_RANGE", NetworkSettings::balancerRange),
+                read(settings, "DNS_LISTENER", DnsListener::parse));
     }
 
     private static String balancerRange(String text) {
@@ -67,8 +73,8 @@ public record NetworkSettings(
         return text;
     }
 
-    private static @Nullable String read(
-            Settings settings, String name, UnaryOperator<String> parser) {
+    private static <T> @Nullable T read(
+            Settings settings, String name, Function<String, T> parser) {
         String text = settings.raw(name);
         try {
             return text == null ? null : parser.apply(text);

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -24,12 +25,16 @@ final class Router {
     /** A router that has had no route yet tracks no flows. */
     private boolean unused;
 
+    /** Whether the {@link ResolverRoute} is in place; null for a router that was just adopted. */
+    private @Nullable Boolean resolving;
+
     private Router(Shell host, Shell inside, Uplink uplink, int mtu, boolean unused) {
         this.host = host;
         this.inside = inside;
         this.uplink = uplink;
         this.mtu = mtu;
         this.unused = unused;
+        resolving = unused ? false : null;
     }
 
     /** Adopts the router if it is complete, and creates it otherwise. */
@@ -124,6 +129,29 @@ final class Router {
                 "ip",
                 missing.stream().flatMap(eni -> RouteCommands.addRemote(eni).stream()).toList());
         PublicRoutes.reconcile(host, uplink, view.publicAddresses().keySet());
+    }
+
+    /**
+     * Sends DNS queries to the data plane's resolver or to the host's.
+     *
+     * @throws IOException also if the data plane's does not listen yet
+     */
+    void routeQueries(LocalVpc view, boolean toDataPlane) throws IOException {
+        if (Objects.equals(resolving, toDataPlane)) {
+            return;
+        }
+        if (!toDataPlane) {
+            ResolverRoute.remove(inside);
+        } else if (ResolverRoute.isListening(inside)) {
+            ResolverRoute.add(inside, view, uplink);
+        } else {
+            throw new IOException(ResolverRoute.STARTING);
+        }
+        if (resolving != null) {
+            // A client that keeps its socket would stay with the previous resolver.
+            deleteFlows("--orig-dst", view.resolver());
+        }
+        resolving = toDataPlane;
     }
 
     private Set<Route> routes() throws IOException {

@@ -105,7 +105,10 @@ final class RouterRules {
                 iifname "t*" ip daddr %1$s tcp dport 80 dnat ip to %3$s
                 iifname "t*" ip daddr { %2$s, 169.254.169.253 } meta l4proto { tcp, udp } th dport 53 dnat ip to %3$s
               }
-              chain input { type filter hook input priority 0; policy drop; }
+              chain input {
+                type filter hook input priority 0; policy drop
+                iifname "t*" ct status dnat meta l4proto { tcp, udp } th dport 53 accept
+              }
               chain egress {
                 type filter hook forward priority 0; policy drop
                 ct state vmap { established : accept, related : accept, invalid : drop }

@@ -2,6 +2,7 @@ package io.gantry.worker.network;
 
 import io.gantry.common.acs.AcsNetworkInterface;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.common.time.LoopThread;
@@ -25,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +40,7 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(VpcNetworks.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration RETRY = Duration.ofSeconds(2);
+    private static final Duration RESOLVER_POLL = Duration.ofMillis(200);
     private static final String WITH_RESOLVER =
             "mount --bind \"$0\" /etc/resolv.conf && exec \"$@\"";
 
@@ -49,12 +53,15 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
     private final @Nullable DataPlane plane;
 
     private final LoopThread loop = new LoopThread("network");
-    private final AtomicReference<@Nullable List<VpcNetwork>> pending = new AtomicReference<>();
+    private final AtomicReference<@Nullable Desired> pending = new AtomicReference<>();
+    private boolean retrying;
     private volatile Applied applied = new Applied(List.of(), Map.of(), new CountDownLatch(1));
 
     /** The outcome of one reconciliation, with errors by VPC id. */
     private record Applied(
             List<VpcNetwork> vpcs, Map<String, String> errors, CountDownLatch superseded) {}
+
+    private record Desired(List<VpcNetwork> vpcs, DnsConfig dns) {}
 
     private record Attachment(VpcNetwork vpc, Interface eni) {}
 
@@ -113,31 +120,50 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         if (settings.publicRange() != null) {
             attributes.put(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE, settings.publicRange());
         }
+        if (settings.dnsListener() != null) {
+            attributes.put(DnsConfig.LISTENER_ATTRIBUTE, settings.dnsListener().toString());
+        }
         return attributes;
     }
 
     /** Replaces the desired state; returns at once. */
-    public void update(List<VpcNetwork> vpcs) {
-        pending.set(vpcs);
+    public void update(List<VpcNetwork> vpcs, DnsConfig dns) {
+        pending.set(new Desired(vpcs, dns));
         loop.run(this::reconcile);
     }
 
     private void reconcile() {
-        List<VpcNetwork> vpcs = pending.getAndSet(null);
-        if (vpcs == null) {
+        Desired desired = pending.getAndSet(null);
+        if (desired == null) {
             return;
+        }
+        List<VpcNetwork> vpcs = desired.vpcs();
+        if (plane != null) {
+            plane.resolveIn(
+                    desired.dns().vpcs().stream()
+                            .map(DnsConfig.VpcZones::vni)
+                            .collect(Collectors.toSet()));
         }
         Map<String, String> errors = apply(vpcs);
         Applied previous = applied;
         applied = new Applied(vpcs, errors, new CountDownLatch(1));
         previous.superseded().countDown();
         if (!errors.isEmpty()) {
-            if (!errors.equals(previous.errors())) {
+            boolean starting = errors.values().stream().allMatch(ResolverRoute.STARTING::equals);
+            if (!starting && !errors.equals(previous.errors())) {
                 log.atWarn().addKeyValue("errors", errors).log("VPC state not applied, retrying");
             }
-            pending.compareAndSet(null, vpcs);
-            loop.after(RETRY, this::reconcile);
+            pending.compareAndSet(null, desired);
+            if (!retrying) {
+                retrying = true;
+                loop.after(starting ? RESOLVER_POLL : RETRY, this::retry);
+            }
         }
+    }
+
+    private void retry() {
+        retrying = false;
+        reconcile();
     }
 
     private Map<String, String> apply(List<VpcNetwork> vpcs) {
@@ -240,6 +266,9 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
      */
     public List<WiredNode> wire(List<BalancerNode> nodes, Map<String, String> errors)
             throws InterruptedException {
+        if (plane == null && nodes.isEmpty()) {
+            return List.of();
+        }
         return onLoop(
                 () -> {
                     DataPlane enforced = Objects.requireNonNull(plane, "awsvpc is emulated");
@@ -259,6 +288,42 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
                     enforced.forwardListeners(nodes);
                     return wired;
                 });
+    }
+
+    /**
+     * The name servers that have zones, after the last {@link #update} has been applied.
+     *
+     * @param errors gets an entry if a VPC is left out
+     */
+    public List<WiredNameServer> nameServers(DnsConfig dns, Map<String, String> errors)
+            throws InterruptedException {
+        var servers = new ArrayList<WiredNameServer>();
+        DataPlane enforced = plane;
+        if (enforced != null && !dns.vpcs().isEmpty()) {
+            servers.addAll(
+                    onLoop(
+                            () ->
+                                    dns.vpcs().stream()
+                                            .flatMap(
+                                                    zones ->
+                                                            Stream.ofNullable(
+                                                                    enforced.resolver(dns, zones)))
+                                            .toList()));
+            if (servers.size() < dns.vpcs().size()) {
+                errors.put("resolvers", "a VPC has no router");
+            }
+        }
+        DnsListener listener = settings.dnsListener();
+        if (listener != null && !dns.published().isEmpty()) {
+            servers.add(
+                    new WiredNameServer(
+                            null,
+                            listener.address(),
+                            listener.port(),
+                            List.of(),
+                            dns.select(dns.published())));
+        }
+        return servers;
     }
 
     private static String mac(AcsTask task) {

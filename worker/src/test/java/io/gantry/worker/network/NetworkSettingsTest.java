@@ -36,6 +36,7 @@ final class NetworkSettingsTest {
                                 "192.0.2.7",
                                 8703,
                                 "192.0.2.192/28",
+                                null,
                                 null));
     }
 
@@ -46,6 +47,9 @@ final class NetworkSettingsTest {
         "TUNNEL_ADDRESS, 192.0.2.7/24, not an IPv4 address",
         "TUNNEL_ADDRESS, 192.0.2.256, not an IPv4 address",
         "PUBLIC_RANGE, 192.0.2.7/24, expected a network",
+        "DNS_LISTENER, 0.0.0.0:53, expected one IPv4 address",
+        "DNS_LISTENER, 192.0.2.7:70000, expected one IPv4 address",
+        "DNS_LISTENER, 192.0.2.7, needs the setting awsvpc",
         "PUBLIC_RANGE, 10.0.0.0/8, expected a network",
         "PUBLIC_RANGE, 127.0.0.0/24, used by the machine",
         "PUBLIC_RANGE, 192.0.2.0/24; flush ruleset, not an IPv4 address",

@@ -3,6 +3,7 @@ package io.gantry.worker.network;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.worker.network.NetworkSettings.Mode;
 import io.gantry.worker.runtime.InjectedEnvironment;
@@ -48,7 +49,7 @@ public final class OneTaskVpc implements AutoCloseable {
         publicIp = "127.78.%d.%d".formatted(port / 256, port % 256);
         networks =
                 new VpcNetworks(
-                        new NetworkSettings(mode, "127.0.0.1", port, null, null),
+                        new NetworkSettings(mode, "127.0.0.1", port, null, null, null),
                         directory,
                         () -> port);
     }
@@ -78,7 +79,8 @@ public final class OneTaskVpc implements AutoCloseable {
         networks.update(
                 List.of(
                         new VpcNetwork(
-                                "vpc-1", 7, List.of("10.9.0.0/16"), List.of(eni), List.of(group))));
+                                "vpc-1", 7, List.of("10.9.0.0/16"), List.of(eni), List.of(group))),
+                DnsConfig.NONE);
     }
 
     /** What the task answers on a port of its public address; empty if it does not. */

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.control.kernel.state.State;
@@ -88,7 +89,8 @@ final class NetworkUpdates {
         }
         sent = networks;
         sentNodes = balancers.nodes();
-        return new AcsMessage.GantryNetworkMessage(networks, sentNodes, root.sequence());
+        return new AcsMessage.GantryNetworkMessage(
+                networks, sentNodes, DnsConfig.NONE, root.sequence());
     }
 
     private boolean isUnchanged(List<ClusterState> states) {

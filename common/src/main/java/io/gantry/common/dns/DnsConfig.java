@@ -1,0 +1,28 @@
+package io.gantry.common.dns;
+
+import java.util.List;
+
+/**
+ * The zones of one worker's name servers. Each zone is sent once, and referred to by its index.
+ *
+ * @param vpcs those VPCs with tasks on the worker that have zones
+ * @param published the zones of the authoritative listener
+ */
+public record DnsConfig(List<Zone> zones, List<VpcZones> vpcs, List<Integer> published) {
+    public static final DnsConfig NONE = new DnsConfig(List.of(), List.of(), List.of());
+
+    /** The attribute with the authoritative listener of a worker, {@code address:port}. */
+    public static final String LISTENER_ATTRIBUTE = "gantry.dns.listener";
+
+    /**
+     * The zones of one VPC's resolver.
+     *
+     * @param privateZones hide all other names below their own
+     * @param publicZones hide only the names that they have records for
+     */
+    public record VpcZones(int vni, List<Integer> privateZones, List<Integer> publicZones) {}
+
+    public List<Zone> select(List<Integer> indexes) {
+        return indexes.stream().map(zones::get).toList();
+    }
+}

@@ -1,0 +1,119 @@
+package io.gantry.worker.dataplane;
+
+import io.gantry.worker.dns.Forwarder;
+import io.gantry.worker.dns.NameServer;
+import io.gantry.worker.dns.Zones;
+import io.gantry.worker.network.WiredNameServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xbill.DNS.ResolverConfig;
+
+/** Keeps the name servers in step with the desired state. Called on the main thread. */
+final class ServedNames implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ServedNames.class);
+    private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
+
+    /** The namespace is identified by its inode, as a recreated router has the same path. */
+    private record Endpoint(@Nullable Object namespace, String address, int port) {}
+
+    private record Running(NameServer server, WiredNameServer wired, String resolvConfVersion) {}
+
+    private final Map<Endpoint, Running> running = new HashMap<>();
+    private Set<String> errors = Set.of();
+
+    /** A server that fails does not affect the others, and is tried again at the next call. */
+    void reconcile(List<WiredNameServer> desired) {
+        var current = new HashSet<Endpoint>();
+        var failures = new TreeSet<String>();
+        for (WiredNameServer wired : desired) {
+            try {
+                Endpoint endpoint = endpoint(wired);
+                current.add(endpoint);
+                reconcile(endpoint, wired);
+            } catch (IOException | RuntimeException failure) {
+                failures.add(wired.address() + ':' + wired.port() + ": " + failure);
+            }
+        }
+        running.forEach(
+                (endpoint, each) -> {
+                    if (!current.contains(endpoint)) {
+                        each.server().close();
+                    }
+                });
+        running.keySet().retainAll(current);
+        if (!failures.isEmpty() && !failures.equals(errors)) {
+            log.atWarn().addKeyValue("errors", failures).log("name servers not started, retrying");
+        }
+        errors = failures;
+    }
+
+    private static Endpoint endpoint(WiredNameServer wired) throws IOException {
+        String path = wired.namespace();
+        Object inode =
+                path == null
+                        ? null
+                        : Files.readAttributes(Path.of(path), BasicFileAttributes.class).fileKey();
+        return new Endpoint(inode, wired.address(), wired.port());
+    }
+
+    private void reconcile(Endpoint endpoint, WiredNameServer wired) throws IOException {
+        Running old = running.get(endpoint);
+        String resolvConf = DataPlaneFiles.version(RESOLV_CONF);
+        NameServer server = old == null ? bind(wired) : old.server();
+        running.put(endpoint, new Running(server, wired, resolvConf));
+        try {
+            if (old == null
+                    || !old.wired().equals(wired)
+                    || !old.resolvConfVersion().equals(resolvConf)) {
+                server.serve(zones(wired));
+            }
+        } finally {
+            if (old == null) {
+                server.start();
+            }
+        }
+    }
+
+    private static Zones zones(WiredNameServer wired) {
+        if (wired.namespace() == null) {
+            return Zones.authoritative(wired.publicZones());
+        }
+        var forwarder = new Forwarder(new ResolverConfig().servers());
+        return Zones.ofVpc(wired.privateZones(), wired.publicZones(), forwarder);
+    }
+
+    private static NameServer bind(WiredNameServer wired) throws IOException {
+        var address = new InetSocketAddress(wired.address(), wired.port());
+        if (wired.namespace() == null) {
+            return new NameServer(address);
+        }
+        try (var namespace = new NetworkNamespace(wired.namespace())) {
+            return namespace.call(
+                    () -> {
+                        try {
+                            return new NameServer(address);
+                        } catch (IOException failure) {
+                            throw new UncheckedIOException(failure);
+                        }
+                    });
+        }
+    }
+
+    @Override
+    public void close() {
+        reconcile(List.of());
+    }
+}

@@ -1,0 +1,156 @@
+package io.gantry.worker.dns;
+
+import io.gantry.common.dns.RecordSet;
+import io.gantry.common.dns.Zone;
+import io.gantry.common.dns.ZoneFileSyntax;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SOARecord;
+import org.xbill.DNS.Type;
+
+/** The records of one zone, by name and type. It does not change after construction. */
+final class ZoneIndex {
+    private static final Logger log = LoggerFactory.getLogger(ZoneIndex.class);
+    private static final int MAX_MULTIVALUE_ANSWERS = 8;
+
+    private record Choice(RecordSet.Routing routing, long weight, List<Record> records) {}
+
+    /** The records of one name; none if only names below it have some. */
+    static final class Node {
+        private final SortedMap<Integer, List<Choice>> types = new TreeMap<>();
+
+        /** Whether it has records other than those that every zone has. */
+        boolean hasData() {
+            return types.keySet().stream().anyMatch(type -> type != Type.SOA && type != Type.NS);
+        }
+
+        /** Answers {@code ANY} with one type, as RFC 8482 allows. */
+        List<Record> select(int type, RandomGenerator random) {
+            List<Choice> choices =
+                    types.get(type == Type.ANY && !types.isEmpty() ? types.firstKey() : type);
+            if (choices == null) {
+                return List.of();
+            }
+            RecordSet.Routing routing = choices.getFirst().routing();
+            var records =
+                    new ArrayList<Record>(
+                            routing == RecordSet.Routing.WEIGHTED
+                                    ? byWeight(choices, random).records()
+                                    : choices.stream()
+                                            .flatMap(choice -> choice.records().stream())
+                                            .distinct()
+                                            .toList());
+            Collections.shuffle(records, random);
+            return routing == RecordSet.Routing.MULTIVALUE
+                    ? records.subList(0, Math.min(records.size(), MAX_MULTIVALUE_ANSWERS))
+                    : records;
+        }
+
+        /** If all weights are 0, all sets are equally likely. */
+        private static Choice byWeight(List<Choice> choices, RandomGenerator random) {
+            long total = choices.stream().mapToLong(Choice::weight).sum();
+            if (total == 0) {
+                return choices.get(random.nextInt(choices.size()));
+            }
+            int index = 0;
+            for (long rest = random.nextLong(total); rest >= choices.get(index).weight(); index++) {
+                rest -= choices.get(index).weight();
+            }
+            return choices.get(index);
+        }
+    }
+
+    private final Name origin;
+    private final Map<Name, Node> nodes = new HashMap<>();
+    private List<Record> negativeAuthority = List.of();
+
+    ZoneIndex(Zone zone) {
+        origin = ZoneFileSyntax.name(zone.name());
+        nodes.put(origin, new Node());
+        for (RecordSet set : zone.records()) {
+            try {
+                add(set);
+            } catch (IllegalArgumentException malformed) {
+                log.atWarn()
+                        .addKeyValue("name", set.name())
+                        .addKeyValue("type", set.type())
+                        .addKeyValue("error", malformed.getMessage())
+                        .log("record set ignored");
+            }
+        }
+    }
+
+    private void add(RecordSet set) {
+        Name name = ZoneFileSyntax.name(set.name());
+        if (!name.subdomain(origin)) {
+            throw new IllegalArgumentException("not in the zone " + origin);
+        }
+        List<Record> records =
+                set.values().stream()
+                        .map(value -> ZoneFileSyntax.record(name, set.type(), set.ttl(), value))
+                        .toList();
+        for (Name above = name; !above.equals(origin); above = parent(above)) {
+            nodes.computeIfAbsent(above, _ -> new Node());
+        }
+        if (records.isEmpty()) {
+            return;
+        }
+        Objects.requireNonNull(nodes.get(name))
+                .types
+                .computeIfAbsent(records.getFirst().getType(), _ -> new ArrayList<>())
+                .add(new Choice(set.routing(), set.weight(), records));
+        if (records.getFirst() instanceof SOARecord soa) {
+            long ttl = Math.min(soa.getTTL(), soa.getMinimum());
+            negativeAuthority =
+                    List.of(ZoneFileSyntax.record(name, "SOA", ttl, set.values().getFirst()));
+        }
+    }
+
+    Name origin() {
+        return origin;
+    }
+
+    /** The SOA record, with the TTL of a negative answer (RFC 2308). */
+    List<Record> negativeAuthority() {
+        return negativeAuthority;
+    }
+
+    /** The node of a name in this zone, or the wildcard that matches it (RFC 4592). */
+    @Nullable Node find(Name name) {
+        Name child = null;
+        Name encloser = name;
+        while (!nodes.containsKey(encloser)) {
+            child = encloser;
+            encloser = parent(encloser);
+        }
+        return nodes.get(child == null ? name : child.wild(1));
+    }
+
+    /** The NS records that delegate a name to other servers; empty if this zone answers it. */
+    List<Record> delegation(Name name, RandomGenerator random) {
+        List<Record> highest = List.of();
+        for (Name above = name; !above.equals(origin); above = parent(above)) {
+            Node node = nodes.get(above);
+            if (node != null && node.types.containsKey(Type.NS)) {
+                highest = node.select(Type.NS, random);
+            }
+        }
+        return highest;
+    }
+
+    static Name parent(Name name) {
+        return new Name(name, 1);
+    }
+}
