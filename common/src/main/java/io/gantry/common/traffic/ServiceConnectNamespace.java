@@ -1,0 +1,63 @@
+package io.gantry.common.traffic;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The desired state of one Service Connect namespace within one VPC, for one worker.
+ *
+ * @param clients the worker's tasks in that namespace and VPC
+ */
+public record ServiceConnectNamespace(List<Endpoint> endpoints, List<Client> clients) {
+
+    /** The {@code appProtocol} of a port mapping; TCP if it has none. */
+    public enum AppProtocol {
+        TCP,
+        HTTP,
+        HTTP2,
+        GRPC
+    }
+
+    /** A name and port at which clients call an endpoint. */
+    public record Alias(String dnsName, int port) {
+        @Override
+        public String toString() {
+            return dnsName + ':' + port;
+        }
+    }
+
+    /**
+     * How the proxy treats the traffic of an endpoint. A timeout of 0 is disabled.
+     *
+     * @param testHeader marks test traffic during a deployment
+     * @param testValue the exact value of that header; null for any
+     */
+    public record Settings(
+            String discoveryName,
+            AppProtocol protocol,
+            int idleSeconds,
+            int requestSeconds,
+            String testHeader,
+            @Nullable String testValue) {}
+
+    /** An alias and the tasks behind it. */
+    public record Endpoint(Alias alias, Settings settings, List<Pool> pools) {}
+
+    /**
+     * Tasks that share traffic equally.
+     *
+     * @param id unique within its endpoint
+     * @param production its weight for production traffic
+     * @param test its weight for test traffic
+     */
+    public record Pool(String id, int production, int test, List<Server> servers) {}
+
+    /** A task behind an endpoint. Unless it is ready, it only finishes what is under way. */
+    public record Server(String task, String address, int port, boolean ready) {}
+
+    /** A task that calls endpoints. */
+    public record Client(String task, String address, List<Ingress> ingress) {}
+
+    /** An {@code ingressPortOverride}: a port of the task that is relayed to a container port. */
+    public record Ingress(int port, int containerPort) {}
+}

@@ -1,0 +1,51 @@
+package io.gantry.worker.balancer;
+
+import io.gantry.worker.balancer.core.EndpointCounts;
+import io.gantry.worker.balancer.core.OutlierState;
+
+/** What a target group does for a Service Connect endpoint: ejects outliers and counts traffic. */
+final class ServiceConnectGroup {
+    /** Short, so that a request to a dead host is retried well within its timeout. */
+    static final int CONNECT_TIMEOUT_MILLIS = 2_500;
+
+    /** The first attempt and two retries. */
+    static final int MAX_ATTEMPTS = 3;
+
+    private final String discoveryName;
+    private final Map<String, EndpointCounts> counts;
+    private final Map<Upstream, OutlierState> failing = new HashMap<>();
+
+    ServiceConnectGroup(String discoveryName, Map<String, EndpointCounts> counts) {
+        this.discoveryName = discoveryName;
+        this.counts = counts;
+    }
+
+    void observe(Upstream target, boolean succeeded) {
+        OutlierState next = failing.getOrDefault(target, OutlierState.HEALTHY).after(succeeded, Balancer.nowMillis());
+        if (next.equals(OutlierState.HEALTHY) || target.isRemoved()) {
+            failing.remove(target);
+        } else {
+            failing.put(target, next);
+        }
+    }
+
+    void forget(Upstream target) {
+        failing.remove(target);
+    }
+
+    /** The targets that are not ejected, or all if each is. */
+    List<Upstream> withoutEjected(List<Upstream> targets) {
+        if (failing.isEmpty()) {
+            return targets;
+        }
+        long now = Balancer.nowMillis();
+        List<Upstream> kept = targets.stream()
+                .filter(each -> !failing.getOrDefault(each, OutlierState.HEALTHY).isEjected(now))
+                .toList();
+        return kept.isEmpty() ? targets : kept;
+    }
+
+    void count(EndpointCounts added) {
+        counts.merge(discoveryName, added, EndpointCounts::plus);
+    }
+}
