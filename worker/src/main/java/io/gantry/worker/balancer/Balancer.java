@@ -4,6 +4,7 @@ import io.gantry.common.traffic.ListenerRule.Forward;
 import io.gantry.common.traffic.ListenerRule.Weighted;
 import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.common.traffic.TargetReport;
+import io.gantry.worker.balancer.core.EndpointCounts;
 import io.gantry.worker.balancer.core.WeightedChoice;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ final class Balancer {
     final Network host;
     final Network vpc;
     final Set<Timed> timed = new HashSet<>();
+    final Map<String, EndpointCounts> counts = new ConcurrentHashMap<>();
     private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
     private final long idleTimer;
     private List<TargetReport> reported = List.of();

@@ -5,6 +5,7 @@ import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.worker.balancer.core.Attributes;
+import io.gantry.worker.balancer.core.EndpointCounts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -52,7 +53,7 @@ public final class BalancerServer {
     private final Environment environment;
     private final ContextInternal context;
     private final Map<Binding, Frontend> frontends = new HashMap<>();
-    private @Nullable Balancer balancer;
+    private volatile @Nullable Balancer balancer;
     private Future<?> lastCall = Future.succeededFuture();
     private boolean closed;
 
@@ -81,6 +82,12 @@ public final class BalancerServer {
                     frontends.clear();
                     return Future.succeededFuture();
                 });
+    }
+
+    /** The traffic to Service Connect endpoints so far, by discovery name. */
+    public Map<String, EndpointCounts> counts() {
+        Balancer running = balancer;
+        return running == null ? Map.of() : Map.copyOf(running.counts);
     }
 
     /** Closes all listeners and connections. */

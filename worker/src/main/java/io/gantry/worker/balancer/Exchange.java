@@ -27,6 +27,9 @@ final class Exchange implements Upstream.User {
     /** The status for an idle timeout before the response. */
     IntSupplier timeoutStatus = () -> 408;
 
+    /** When the response must be complete. */
+    long deadlineMillis = Long.MAX_VALUE;
+
     private long activeMillis = Balancer.nowMillis();
     private boolean finished;
     private boolean closeAfter;
@@ -67,7 +70,7 @@ final class Exchange implements Upstream.User {
     }
 
     void checkTimeout(long nowMillis) {
-        if (nowMillis - activeMillis >= settings.idleMillis()) {
+        if (nowMillis - activeMillis >= settings.idleMillis() || nowMillis >= deadlineMillis) {
             int status = timeoutStatus.getAsInt();
             if (status == 408) {
                 reject(status);

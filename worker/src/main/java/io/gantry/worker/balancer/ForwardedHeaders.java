@@ -105,6 +105,9 @@ final class ForwardedHeaders {
         if (request.version() == HttpVersion.HTTP_2 && headers.contains("cookie")) {
             headers.set("cookie", String.join("; ", headers.getAll("cookie")));
         }
+        if (exchange.settings.isServiceConnect()) {
+            return headers;
+        }
         forwardedFor(request, exchange.settings, headers);
         headers.set("X-Forwarded-Proto", exchange.frontend.scheme);
         headers.set("X-Forwarded-Port", Integer.toString(exchange.frontend.port));

@@ -1,6 +1,7 @@
 package io.gantry.worker.balancer;
 
 import io.gantry.common.traffic.ListenerRule.Forward;
+import io.gantry.worker.balancer.core.EndpointCounts;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Streams one request to a target and its response back. It tries again only if no target can have
  * seen the request, or if a pooled connection closed under an idempotent request without a body.
+ * Service Connect also tries such a request on another target after a reset or status 503.
  */
 final class Forwarding {
     private static final int MAX_ATTEMPTS = 5;
@@ -35,12 +37,14 @@ final class Forwarding {
     private final MultiMap headers;
     private final boolean webSocket;
     private final List<Upstream> unreachable = new ArrayList<>();
+    private final long startedMillis = Balancer.nowMillis();
     private @Nullable Upstream target;
     private @Nullable HttpClientRequest outbound;
     private int attempts;
     private boolean headSent;
     private boolean bodySent;
     private boolean requestEnded;
+    private boolean answered;
     private boolean responseEnded;
 
     private Forwarding(
@@ -77,7 +81,9 @@ final class Forwarding {
             return;
         }
         boolean grpc = "GRPC".equals(group.config().protocolVersion());
-        if ((Upstream.usesHttp2(group.config()) && request.version() != HttpVersion.HTTP_2)
+        if ((group.endpoint == null
+                        && Upstream.usesHttp2(group.config())
+                        && request.version() != HttpVersion.HTTP_2)
                 || (grpc && !request.method().equals(HttpMethod.POST))) {
             // AWS's status for a request that the group's protocol version cannot carry.
             exchange.respond(464);
@@ -94,13 +100,15 @@ final class Forwarding {
     }
 
     private void begin() {
-        exchange.onFinish = this::releaseTarget;
+        exchange.onFinish = this::finished;
         exchange.timeoutStatus =
                 () -> outbound != null && !requestEnded && !outbound.writeQueueFull() ? 408 : 504;
         request.handler(this::sendBody)
                 .endHandler(
                         _ -> {
                             requestEnded = true;
+                            exchange.deadlineMillis =
+                                    Balancer.nowMillis() + exchange.settings.requestMillis();
                             sendEnd();
                         });
         if (request.version() != HttpVersion.HTTP_1_0
@@ -115,7 +123,10 @@ final class Forwarding {
     private void attempt(int status) {
         releaseTarget();
         Upstream chosen =
-                ++attempts > MAX_ATTEMPTS
+                ++attempts
+                                > (group.endpoint == null
+                                        ? MAX_ATTEMPTS
+                                        : ServiceConnectGroup.MAX_ATTEMPTS)
                         ? null
                         : group.pick(
                                 unreachable,
@@ -136,6 +147,7 @@ final class Forwarding {
                         opened -> send(chosen, opened),
                         failure -> {
                             if (!exchange.isFinished()) {
+                                group.observe(chosen, false);
                                 unreachable.add(chosen);
                                 attempt(failure instanceof ConnectTimeoutException ? 504 : 502);
                             }
@@ -160,7 +172,7 @@ final class Forwarding {
                         answer -> relay(chosen, answer),
                         _ -> {
                             if (opened.equals(outbound)) {
-                                retryOrFail(pooled);
+                                retryOrFail(chosen, pooled);
                             }
                         });
         if (webSocket) {
@@ -180,15 +192,39 @@ final class Forwarding {
         }
     }
 
-    private void retryOrFail(boolean pooled) {
-        if (pooled && !bodySent && (!headSent || IDEMPOTENT.contains(request.method().name()))) {
-            if (!requestEnded) {
-                request.pause();
-            }
-            attempt(502);
-        } else {
+    private void retryOrFail(Upstream chosen, boolean pooled) {
+        if (pooled && isRepeatable()) {
+            retry(502);
+            return;
+        }
+        group.observe(chosen, false);
+        if (!retryElsewhere(chosen, 502)) {
             exchange.respond(502);
         }
+    }
+
+    private boolean isRepeatable() {
+        return !bodySent && (!headSent || IDEMPOTENT.contains(request.method().name()));
+    }
+
+    private void retry(int status) {
+        if (!requestEnded) {
+            request.pause();
+        }
+        attempt(status);
+    }
+
+    /** Returns false if the request cannot go to another task of a Service Connect endpoint. */
+    private boolean retryElsewhere(Upstream failed, int status) {
+        if (group.endpoint == null
+                || !isRepeatable()
+                || attempts >= ServiceConnectGroup.MAX_ATTEMPTS
+                || unreachable.size() + 1 >= group.eligibleCount()) {
+            return false;
+        }
+        unreachable.add(failed);
+        retry(status);
+        return true;
     }
 
     private void sendBody(Buffer data) {
@@ -218,12 +254,18 @@ final class Forwarding {
     }
 
     private void relay(Upstream chosen, HttpClientResponse answer) {
-        answer.exceptionHandler(_ -> fail());
+        answer.exceptionHandler(Sockets::logFailure);
         int status = answer.statusCode();
         if (exchange.isFinished() || (status < 200 && !(webSocket && status == 101))) {
             fail();
             return;
         }
+        group.observe(chosen, status < 502 || status > 504);
+        if (status == 503 && retryElsewhere(chosen, status)) {
+            return;
+        }
+        answer.exceptionHandler(_ -> fail());
+        answered = true;
         exchange.touch();
         try {
             ForwardedHeaders.copy(answer.headers(), response.headers());
@@ -294,6 +336,18 @@ final class Forwarding {
         frontend.balancer.timed.remove(exchange.client);
         exchange.finish();
         request.toNetSocket().onComplete(tunnel::attach, _ -> tunnel.abort());
+    }
+
+    private void finished() {
+        if (group.endpoint != null) {
+            int status = answered || response.getStatusCode() != 200 ? response.getStatusCode() : 0;
+            if (target != null && !answered && status == 504) {
+                group.observe(target, false);
+            }
+            group.endpoint.count(
+                    EndpointCounts.request(status, Balancer.nowMillis() - startedMillis));
+        }
+        releaseTarget();
     }
 
     /** A request that is incomplete in either direction takes its HTTP/1 connection with it. */

@@ -52,7 +52,7 @@ final class HttpFrontend implements Frontend {
         scheme = tls == null ? "http" : "https";
         HttpServerOptions options =
                 new HttpServerOptions()
-                        .setHttp2ClearTextEnabled(false)
+                        .setHttp2ClearTextEnabled(settings.cleartextHttp2())
                         .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
                         .setMaxHeaderSize(MAX_HEADER_BYTES)
                         .setMaxChunkSize(64 * 1024)

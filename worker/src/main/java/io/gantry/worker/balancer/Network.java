@@ -4,8 +4,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.net.ClientSSLOptions;
+import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
-import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
 import java.util.function.Function;
 
@@ -18,15 +19,7 @@ final class Network {
 
     Network(ContextInternal context) {
         this.context = context;
-        // As in AWS, the certificates of targets are not validated.
-        client =
-                call(
-                        vertx ->
-                                vertx.createNetClient(
-                                        new NetClientOptions()
-                                                .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
-                                                .setTrustAll(true)
-                                                .setHostnameVerificationAlgorithm("")));
+        client = call(Vertx::createNetClient);
     }
 
     /** Runs an action of this namespace's Vert.x; only on the balancer's event loop. */
@@ -41,7 +34,21 @@ final class Network {
 
     /** Connects, writes the preface if there is one, and then starts TLS if asked to. */
     Future<NetSocket> connect(String address, int port, byte[] preface, boolean tls) {
-        return call(_ -> client.connect(port, address))
+        return connect(address, port, preface, tls, CONNECT_TIMEOUT_MILLIS);
+    }
+
+    Future<NetSocket> connect(
+            String address, int port, byte[] preface, boolean tls, int timeoutMillis) {
+        // As in AWS, the certificates of targets are not validated.
+        var trustAll =
+                new ClientSSLOptions().setTrustAll(true).setHostnameVerificationAlgorithm("");
+        var options =
+                new ConnectOptions()
+                        .setSslOptions(trustAll)
+                        .setHost(address)
+                        .setPort(port)
+                        .setTimeout(timeoutMillis);
+        return call(_ -> client.connect(options))
                 .compose(
                         socket -> {
                             if (preface.length == 0 && !tls) {

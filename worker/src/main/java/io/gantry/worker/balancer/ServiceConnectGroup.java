@@ -2,6 +2,9 @@ package io.gantry.worker.balancer;
 
 import io.gantry.worker.balancer.core.EndpointCounts;
 import io.gantry.worker.balancer.core.OutlierState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** What a target group does for a Service Connect endpoint: ejects outliers and counts traffic. */
 final class ServiceConnectGroup {
@@ -21,7 +24,9 @@ final class ServiceConnectGroup {
     }
 
     void observe(Upstream target, boolean succeeded) {
-        OutlierState next = failing.getOrDefault(target, OutlierState.HEALTHY).after(succeeded, Balancer.nowMillis());
+        OutlierState next =
+                failing.getOrDefault(target, OutlierState.HEALTHY)
+                        .after(succeeded, Balancer.nowMillis());
         if (next.equals(OutlierState.HEALTHY) || target.isRemoved()) {
             failing.remove(target);
         } else {
@@ -39,9 +44,13 @@ final class ServiceConnectGroup {
             return targets;
         }
         long now = Balancer.nowMillis();
-        List<Upstream> kept = targets.stream()
-                .filter(each -> !failing.getOrDefault(each, OutlierState.HEALTHY).isEjected(now))
-                .toList();
+        List<Upstream> kept =
+                targets.stream()
+                        .filter(
+                                each ->
+                                        !failing.getOrDefault(each, OutlierState.HEALTHY)
+                                                .isEjected(now))
+                        .toList();
         return kept.isEmpty() ? targets : kept;
     }
 

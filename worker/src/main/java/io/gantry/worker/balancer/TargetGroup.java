@@ -6,6 +6,7 @@ import io.gantry.common.traffic.TargetGroupConfig.Target;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.worker.balancer.core.Attributes;
 import io.gantry.worker.balancer.core.CheckResult;
+import io.gantry.worker.balancer.core.ServiceConnectAttributes;
 import io.gantry.worker.balancer.core.StickyCookie;
 import io.gantry.worker.balancer.core.TargetChoice;
 import java.util.HashMap;
@@ -23,6 +24,10 @@ final class TargetGroup {
     private static final long REMOVAL_GRACE_MILLIS = 2_000;
 
     final String token;
+
+    /** Null for the group of a load balancer. */
+    final @Nullable ServiceConnectGroup endpoint;
+
     private final Balancer balancer;
     private final Map<String, Upstream> targets = new LinkedHashMap<>();
     private final Map<Upstream, Long> checkTimers = new HashMap<>();
@@ -36,6 +41,11 @@ final class TargetGroup {
         this.balancer = balancer;
         this.config = config;
         token = StickyCookie.token(config.arn());
+        String discoveryName = config.attributes().get(ServiceConnectAttributes.DISCOVERY_NAME);
+        endpoint =
+                discoveryName == null
+                        ? null
+                        : new ServiceConnectGroup(discoveryName, balancer.counts);
         attributes = new Attributes(config.attributes());
         choice = TargetChoice.of(attributes);
     }
@@ -57,7 +67,7 @@ final class TargetGroup {
             boolean wasHealthy = upstream.healthy();
             upstream.target = target;
             startSlowly(upstream, wasHealthy);
-            if (target.draining()) {
+            if (target.draining() || endpoint != null) {
                 stopChecks(upstream);
             } else if (checkChanged || !checkTimers.containsKey(upstream)) {
                 stopChecks(upstream);
@@ -85,6 +95,21 @@ final class TargetGroup {
         targets.remove(upstream.target.key());
         stopChecks(upstream);
         upstream.remove();
+        if (endpoint != null) {
+            endpoint.forget(upstream);
+        }
+    }
+
+    /** Records the outcome of a connection or request, by which Service Connect ejects outliers. */
+    void observe(Upstream upstream, boolean succeeded) {
+        if (endpoint != null) {
+            endpoint.observe(upstream, succeeded);
+        }
+    }
+
+    /** How many targets may get new requests. */
+    int eligibleCount() {
+        return eligible.size();
     }
 
     /**
@@ -97,6 +122,9 @@ final class TargetGroup {
                 tried.isEmpty()
                         ? eligible
                         : eligible.stream().filter(each -> !tried.contains(each)).toList();
+        if (endpoint != null) {
+            options = endpoint.withoutEjected(options);
+        }
         if (stickyToken != null) {
             for (Upstream each : options) {
                 if (each.token().equals(stickyToken)) {

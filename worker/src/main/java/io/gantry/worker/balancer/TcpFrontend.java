@@ -4,6 +4,7 @@ import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.ListenerRule.Forward;
 import io.gantry.worker.balancer.core.Attributes;
+import io.gantry.worker.balancer.core.EndpointCounts;
 import io.gantry.worker.balancer.core.ProxyProtocol;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetServer;
@@ -89,6 +90,9 @@ final class TcpFrontend implements Frontend {
                         () -> idleMillis,
                         tls == null && group.config().protocol() != Protocol.TLS);
         tunnel.attach(client);
+        if (group.endpoint != null) {
+            group.endpoint.count(EndpointCounts.CONNECTION);
+        }
         SocketAddress source = client.remoteAddress();
         byte[] preface =
                 group.proxyProtocol()
@@ -123,7 +127,9 @@ final class TcpFrontend implements Frontend {
                         target.target.address(),
                         target.target.port(),
                         preface,
-                        group.config().protocol() == Protocol.TLS)
+                        group.config().protocol() == Protocol.TLS,
+                        target.connectTimeoutMillis)
+                .andThen(result -> group.observe(target, result.succeeded()))
                 .onComplete(
                         tunnel::attach, _ -> connect(tunnel, group, clientAddress, preface, tried));
     }

@@ -5,6 +5,7 @@ import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.common.traffic.TargetGroupConfig.Target;
 import io.gantry.worker.balancer.core.CheckResult;
 import io.gantry.worker.balancer.core.HealthState;
+import io.gantry.worker.balancer.core.ServiceConnectAttributes;
 import io.gantry.worker.balancer.core.StickyCookie;
 import io.gantry.worker.balancer.core.TargetChoice;
 import io.vertx.core.Future;
@@ -34,6 +35,7 @@ final class Upstream implements TargetChoice.Candidate {
     }
 
     final Network network;
+    final int connectTimeoutMillis;
     Target target;
     HealthState health = HealthState.INITIAL;
     long slowStartSinceMillis;
@@ -49,6 +51,10 @@ final class Upstream implements TargetChoice.Candidate {
     Upstream(Target target, TargetGroupConfig group, Network network) {
         this.target = target;
         this.network = network;
+        connectTimeoutMillis =
+                group.attributes().containsKey(ServiceConnectAttributes.DISCOVERY_NAME)
+                        ? ServiceConnectGroup.CONNECT_TIMEOUT_MILLIS
+                        : Network.CONNECT_TIMEOUT_MILLIS;
         token = StickyCookie.token(target.key());
         tls = group.protocol() == Protocol.HTTPS;
         http2 = usesHttp2(group);
@@ -80,7 +86,8 @@ final class Upstream implements TargetChoice.Candidate {
                     if (client == null) {
                         client =
                                 vertx.createHttpClient(
-                                        clientOptions(tls, http2),
+                                        clientOptions(tls, http2)
+                                                .setConnectTimeout(connectTimeoutMillis),
                                         new PoolOptions()
                                                 .setHttp1MaxSize(http2 ? 128 : MAX_CONNECTIONS)
                                                 .setHttp2MaxSize(128));

@@ -1,5 +1,9 @@
-package io.gantry.worker.serviceconnect; import java.util.HashSet; import java.util.Collection; import java.util.HashMap; import java.util.Map;
+package io.gantry.worker.serviceconnect;
 
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

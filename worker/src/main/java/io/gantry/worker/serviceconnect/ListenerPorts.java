@@ -1,8 +1,13 @@
-package io.gantry.worker.serviceconnect; import java.util.List; import java.util.Objects; import java.util.HashSet; import java.util.Map; import java.util.LinkedHashMap;
+package io.gantry.worker.serviceconnect;
 
 import io.gantry.common.traffic.ServiceConnectNamespace.Alias;
 import io.gantry.common.traffic.ServiceConnectNamespace.AppProtocol;
 import io.gantry.common.traffic.ServiceConnectNamespace.Endpoint;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * The ports on which the proxy listens in one task. An alias is forwarded to its port by nftables,

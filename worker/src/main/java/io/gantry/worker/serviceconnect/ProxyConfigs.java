@@ -1,4 +1,4 @@
-package io.gantry.worker.serviceconnect; import java.util.HashMap; import java.util.ArrayList; import java.util.List; import java.util.Map;
+package io.gantry.worker.serviceconnect;
 
 import com.google.re2j.Pattern;
 import io.gantry.common.traffic.BalancerConfig;
@@ -13,6 +13,10 @@ import io.gantry.common.traffic.ServiceConnectNamespace.Server;
 import io.gantry.common.traffic.ServiceConnectNamespace.Settings;
 import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.worker.balancer.core.ServiceConnectAttributes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /** Expresses the endpoints of a task as the configuration of a balancer. */
@@ -39,8 +43,19 @@ public final class ProxyConfigs {
         for (Ingress ingress : ports) {
             String id = "ingress:" + ingress.port();
             var forward = List.of(new ListenerRule.Weighted(id, 1));
-            listeners.add(listener(id, Protocol.TCP, ingress.port(), idle(0), List.of(rule(List.of(), forward))));
-            groups.add(group(id, "", AppProtocol.TCP, List.of(new Server(id, "127.0.0.1", ingress.containerPort(), true))));
+            listeners.add(
+                    listener(
+                            id,
+                            Protocol.TCP,
+                            ingress.port(),
+                            idle(0),
+                            List.of(rule(List.of(), forward))));
+            groups.add(
+                    group(
+                            id,
+                            "",
+                            AppProtocol.TCP,
+                            List.of(new Server(id, "127.0.0.1", ingress.containerPort(), true))));
         }
         return config(listeners, groups);
     }
@@ -51,8 +66,10 @@ public final class ProxyConfigs {
                 BalancerConfig.Type.APPLICATION,
                 "",
                 Map.of(
-                        "routing.http.preserve_host_header.enabled", "true",
-                        "client_keep_alive.seconds", Integer.toString(Integer.MAX_VALUE)),
+                        "routing.http.preserve_host_header.enabled",
+                        "true",
+                        "client_keep_alive.seconds",
+                        Integer.toString(Integer.MAX_VALUE)),
                 listeners,
                 groups);
     }
@@ -66,12 +83,22 @@ public final class ProxyConfigs {
         rules.add(rule(List.of(), weights(endpoint, Pool::production)));
         var attributes = new HashMap<>(idle(settings.idleSeconds()));
         attributes.put(ServiceConnectAttributes.PROTOCOL, settings.protocol().name());
-        attributes.put(ServiceConnectAttributes.REQUEST_TIMEOUT, timeout(settings.requestSeconds()));
-        return listener(endpoint.alias().toString(), protocol(settings.protocol()), port, attributes, rules);
+        attributes.put(
+                ServiceConnectAttributes.REQUEST_TIMEOUT, timeout(settings.requestSeconds()));
+        return listener(
+                endpoint.alias().toString(),
+                protocol(settings.protocol()),
+                port,
+                attributes,
+                rules);
     }
 
     private static Listener listener(
-            String id, Protocol protocol, int port, Map<String, String> attributes, List<ListenerRule> rules) {
+            String id,
+            Protocol protocol,
+            int port,
+            Map<String, String> attributes,
+            List<ListenerRule> rules) {
         return new Listener(id, protocol, port, null, List.of(), List.of(), attributes, rules);
     }
 
@@ -87,34 +114,56 @@ public final class ProxyConfigs {
         String exact = settings.testValue();
         String regex = exact == null ? ".*" : "^(?-i:" + Pattern.quote(exact) + ")$";
         return new ListenerRule.Condition(
-                ListenerRule.Field.HEADER, List.of(new ListenerRule.Match(settings.testHeader(), regex, true)));
+                ListenerRule.Field.HEADER,
+                List.of(new ListenerRule.Match(settings.testHeader(), regex, true)));
     }
 
-    private static ListenerRule rule(List<ListenerRule.Condition> conditions, List<ListenerRule.Weighted> groups) {
+    private static ListenerRule rule(
+            List<ListenerRule.Condition> conditions, List<ListenerRule.Weighted> groups) {
         return new ListenerRule(
-                conditions.isEmpty() ? "default" : "1", conditions, new ListenerRule.Forward(groups, 0), null, null);
+                conditions.isEmpty() ? "default" : "1",
+                conditions,
+                new ListenerRule.Forward(groups, 0),
+                null,
+                null);
     }
 
     /** The share of a pool without a ready task goes to the other pools that have a share. */
-    private static List<ListenerRule.Weighted> weights(Endpoint endpoint, ToIntFunction<Pool> weight) {
-        List<Pool> weighted = endpoint.pools().stream().filter(pool -> weight.applyAsInt(pool) > 0).toList();
-        List<Pool> ready = weighted.stream().filter(pool -> pool.servers().stream().anyMatch(Server::ready)).toList();
-        return (ready.isEmpty() ? weighted : ready).stream()
-                .map(pool -> new ListenerRule.Weighted(id(endpoint, pool), weight.applyAsInt(pool)))
-                .toList();
+    private static List<ListenerRule.Weighted> weights(
+            Endpoint endpoint, ToIntFunction<Pool> weight) {
+        List<Pool> weighted =
+                endpoint.pools().stream().filter(pool -> weight.applyAsInt(pool) > 0).toList();
+        List<Pool> ready =
+                weighted.stream()
+                        .filter(pool -> pool.servers().stream().anyMatch(Server::ready))
+                        .toList();
+        return (ready.isEmpty() ? weighted : ready)
+                .stream()
+                        .map(
+                                pool ->
+                                        new ListenerRule.Weighted(
+                                                id(endpoint, pool), weight.applyAsInt(pool)))
+                        .toList();
     }
 
     private static String id(Endpoint endpoint, Pool pool) {
         Settings settings = endpoint.settings();
-        return String.join("/", endpoint.alias().toString(), settings.discoveryName(), settings.protocol().name(), pool.id());
+        return String.join(
+                "/",
+                endpoint.alias().toString(),
+                settings.discoveryName(),
+                settings.protocol().name(),
+                pool.id());
     }
 
     private static TargetGroupConfig group(Endpoint endpoint, Pool pool) {
         Settings settings = endpoint.settings();
-        return group(id(endpoint, pool), settings.discoveryName(), settings.protocol(), pool.servers());
+        return group(
+                id(endpoint, pool), settings.discoveryName(), settings.protocol(), pool.servers());
     }
 
-    private static TargetGroupConfig group(String id, String discoveryName, AppProtocol protocol, List<Server> servers) {
+    private static TargetGroupConfig group(
+            String id, String discoveryName, AppProtocol protocol, List<Server> servers) {
         return new TargetGroupConfig(
                 id,
                 protocol(protocol),
@@ -122,8 +171,15 @@ public final class ProxyConfigs {
                 Map.of(ServiceConnectAttributes.DISCOVERY_NAME, discoveryName),
                 NO_CHECK,
                 servers.stream()
-                        .map(server -> new TargetGroupConfig.Target(
-                                server.task(), server.address(), server.port(), true, !server.ready(), true))
+                        .map(
+                                server ->
+                                        new TargetGroupConfig.Target(
+                                                server.task(),
+                                                server.address(),
+                                                server.port(),
+                                                true,
+                                                !server.ready(),
+                                                true))
                         .toList());
     }
 

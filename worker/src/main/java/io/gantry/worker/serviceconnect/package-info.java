@@ -1,4 +1,6 @@
-/** Derives the proxy configuration, hosts file and nftables rules of a Service Connect task; pure. */
+/**
+ * Derives the proxy configuration, hosts file and nftables rules of a Service Connect task; pure.
+ */
 @NullMarked
 package io.gantry.worker.serviceconnect;
 

@@ -8,15 +8,28 @@ package io.gantry.worker.balancer.core;
  * @param latencyMillis the sum of their durations
  */
 public record EndpointCounts(
-        long connections, long requests, long status2xx, long status3xx, long status4xx, long status5xx,
-        long latencyMillis, long maxLatencyMillis) {
+        long connections,
+        long requests,
+        long status2xx,
+        long status3xx,
+        long status4xx,
+        long status5xx,
+        long latencyMillis,
+        long maxLatencyMillis) {
     public static final EndpointCounts CONNECTION = new EndpointCounts(1, 0, 0, 0, 0, 0, 0, 0);
 
     /** One request; the status is 0 if it got no response. */
     public static EndpointCounts request(int status, long millis) {
         int type = status / 100;
         return new EndpointCounts(
-                0, 1, type == 2 ? 1 : 0, type == 3 ? 1 : 0, type == 4 ? 1 : 0, type == 5 ? 1 : 0, millis, millis);
+                0,
+                1,
+                type == 2 ? 1 : 0,
+                type == 3 ? 1 : 0,
+                type == 4 ? 1 : 0,
+                type == 5 ? 1 : 0,
+                millis,
+                millis);
     }
 
     public EndpointCounts plus(EndpointCounts other) {

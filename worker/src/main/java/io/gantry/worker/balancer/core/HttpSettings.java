@@ -12,13 +12,17 @@ public record HttpSettings(
         boolean forwardClientPort,
         boolean dropInvalidHeaders,
         boolean tlsHeaders,
-        List<Map.Entry<String, String>> responseHeaders) {
+        List<Map.Entry<String, String>> responseHeaders,
+        String serviceConnectProtocol,
+        long requestMillis) {
     private static final String PREFIX = "routing.http.response.";
     private static final String SUFFIX = ".header_value";
 
     public static HttpSettings of(Attributes balancer, Attributes listener) {
         return new HttpSettings(
-                balancer.millis("idle_timeout.timeout_seconds", 60),
+                listener.millis(
+                        ServiceConnectAttributes.IDLE_TIMEOUT,
+                        balancer.number("idle_timeout.timeout_seconds", 60)),
                 balancer.millis("client_keep_alive.seconds", 3600),
                 balancer.flag("routing.http.preserve_host_header.enabled", false),
                 balancer.text("routing.http.xff_header_processing.mode", "append"),
@@ -38,7 +42,18 @@ public record HttpSettings(
                                                 each.getValue()
                                                         .replaceAll("\\p{Cntrl}", " ")
                                                         .strip()))
-                        .toList());
+                        .toList(),
+                listener.text(ServiceConnectAttributes.PROTOCOL, ""),
+                listener.millis(ServiceConnectAttributes.REQUEST_TIMEOUT, Integer.MAX_VALUE));
+    }
+
+    public boolean isServiceConnect() {
+        return !serviceConnectProtocol.isEmpty();
+    }
+
+    /** Whether clients may speak HTTP/2 without TLS. */
+    public boolean cleartextHttp2() {
+        return isServiceConnect() && !serviceConnectProtocol.equals("HTTP");
     }
 
     private static String headerName(String attribute) {
