@@ -10,6 +10,8 @@ import java.util.UUID;
 
 /** Derives the ids and ARNs of Cloud Map's resources. */
 public final class CloudMapIds {
+private static final long FNV_PRIME = 0x100000001b3L;
+
     private CloudMapIds() {}
 
     /** The id in an ARN; any other text is returned as it is. */
@@ -28,9 +30,9 @@ public final class CloudMapIds {
         String seed =
                 "%s %d %d %s"
                         .formatted(identity(tx).home(), tx.sequence(), tx.nowMillis(), subject);
-        return UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8))
-                .toString()
-                .replace("-", "");
+        long hash = seed.chars().asLongStream().reduce(0, (sum, c) -> (sum ^ c) * FNV_PRIME);
+var random = new SplittableRandom(hash);
+return HexFormat.of().toHexDigits(random.nextLong()) + HexFormat.of().toHexDigits(random.nextLong());
     }
 
     static String newId(Tx tx, String prefix, String subject) {

@@ -13,7 +13,7 @@ import software.amazon.awssdk.services.servicediscovery.model.Namespace;
 import software.amazon.awssdk.services.servicediscovery.model.NamespaceProperties;
 import software.amazon.awssdk.services.servicediscovery.model.NamespaceType;
 
-/** Finds and creates namespaces. */
+/** Finds, creates and deletes namespaces, with their hosted zones. */
 public final class CloudMapNamespaces {
     private CloudMapNamespaces() {}
 
@@ -33,7 +33,7 @@ public final class CloudMapNamespaces {
                 tags);
     }
 
-    /** Stores a namespace, adding its id, ARN, date and HTTP name. */
+    /** Stores a namespace, adding its id, ARN, date, HTTP name and hosted zone. */
     static Reply create(Tx tx, NamespaceRow draft, Map<String, String> tags) {
         Namespace given = draft.namespace();
         String id = CloudMapIds.newId(tx, "ns-", given.name());
@@ -46,10 +46,16 @@ public final class CloudMapNamespaces {
                 given.properties() == null
                         ? NamespaceProperties.builder()
                         : given.properties().toBuilder();
+String arn = CloudMapIds.arn(tx, "namespace/" + id);
+if (given.type() != NamespaceType.HTTP) {
+  String zoneId = Route53State.zoneId(CloudMapIds.derive(tx, arn));
+  if (Route53State.ZONES.put(tx, Resource.of(zoneId, zone(tx, draft, arn))) instanceof Reply.Rejected rejected) { return rejected; }
+  properties.dnsProperties(given.properties().dnsProperties().toBuilder().hostedZoneId(zoneId).build());
+}
         Namespace namespace =
                 given.toBuilder()
                         .id(id)
-                        .arn(CloudMapIds.arn(tx, "namespace/" + id))
+                        .arn(arn)
                         .createDate(Instant.ofEpochMilli(tx.nowMillis()))
                         .properties(
                                 properties.httpProperties(http -> http.httpName(httpName)).build())
@@ -57,6 +63,21 @@ public final class CloudMapNamespaces {
         return CloudMapState.NAMESPACES.put(
                 tx, Resource.of(id, new NamespaceRow(namespace, draft.vpcId())).withTags(tags));
     }
+
+private static ZoneRow zone(View view, NamespaceRow draft, String arn) {
+  String region = Check.present(view.realm(), "realm").region();
+  String vpcId = draft.vpcId();
+  return new ZoneRow(draft.namespace().name(), arn, "Created by AWS Cloud Map namespace with ARN " + arn,
+     vpcId == null ? List.of() : List.of(new ZoneRow.Vpc(region, vpcId)), arn);
+}
+
+/** Deletes a namespace that has no services. */
+static Reply delete(Tx tx, String id) {
+  Resource<NamespaceRow> row = CloudMapState.NAMESPACES.find(tx, id);
+  Reply reply = CloudMapState.NAMESPACES.delete(tx, id);
+  DnsProperties dns = row == null ? null : row.model().namespace().properties().dnsProperties();
+  return dns == null || reply instanceof Reply.Rejection ? reply : Route53State.ZONES.delete(tx, dns.hostedZoneId());
+}
 
     private static boolean isDuplicate(View view, NamespaceRow draft) {
         return CloudMapState.NAMESPACES

@@ -1,0 +1,150 @@
+package io.gantry.control.services.servicediscovery.api;
+
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Reply.Rejected;
+import io.gantry.control.services.servicediscovery.core.CloudMapState.InstanceRow;
+import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
+import io.gantry.control.services.servicediscovery.core.CloudMapState.ServiceRow;
+import static io.gantry.control.services.servicediscovery.core.CloudMapState.INSTANCES;
+import static io.gantry.control.services.servicediscovery.core.CloudMapState.NAMESPACES;
+import static io.gantry.control.services.servicediscovery.core.CloudMapState.OPERATIONS;
+import static io.gantry.control.services.servicediscovery.core.CloudMapState.SERVICES;
+import software.amazon.awssdk.services.servicediscovery.model.*;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.invalid;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.require;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.matches;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.operation;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.page;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.service;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
+import io.gantry.control.aws.Pages;
+import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.Operations;
+
+/** Serves instances, their health and their discovery. */
+final class InstanceApi {
+    private static final int DEFAULT_DISCOVERY_RESULTS = 100;
+
+    private InstanceApi() {}
+
+    static void serve(Operations operations) {
+        operations
+                .writes(RegisterInstanceRequest.class, InstanceApi::register)
+                .writes(DeregisterInstanceRequest.class, InstanceApi::deregister)
+                .reads(GetInstanceRequest.class, InstanceApi::get)
+                .reads(ListInstancesRequest.class, InstanceApi::list)
+                .reads(GetInstancesHealthStatusRequest.class, InstanceApi::getHealth)
+                .writes(UpdateInstanceCustomHealthStatusRequest.class, InstanceApi::updateHealth)
+                .reads(DiscoverInstancesRequest.class, InstanceApi::discover)
+                .reads(DiscoverInstancesRevisionRequest.class, InstanceApi::discoverRevision);
+    }
+
+    private static SdkPojo register(RequestContext context, RegisterInstanceRequest request) {
+        Service service = service(context, request.serviceId()).model().service();
+        Instance instance = Instance.builder().id(request.instanceId()).creatorRequestId(request.creatorRequestId()).attributes(new TreeMap<>(request.attributes())).build();
+        InstanceValidator.validate(service, namespace(context, service.namespaceId()).model().namespace(), instance);
+        return RegisterInstanceResponse.builder().operationId(operation(context, new CloudMapCommands.RegisterInstance(service.id(), instance))).build();
+    }
+
+    private static SdkPojo deregister(RequestContext context, DeregisterInstanceRequest request) {
+        var command = new CloudMapCommands.DeregisterInstance(service(context, request.serviceId()).id(), request.instanceId());
+        return DeregisterInstanceResponse.builder().operationId(operation(context, command)).build();
+    }
+
+    private static InstanceRow instance(RequestContext context, String serviceId, String instanceId) {
+        return context.resources(INSTANCES).get(InstanceRow.key(serviceId, instanceId)).model();
+    }
+
+    private static SdkPojo get(RequestContext context, GetInstanceRequest request) {
+        Instance instance = instance(context, service(context, request.serviceId()).id(), request.instanceId()).instance();
+        String account = context.region().account();
+        return GetInstanceResponse.builder().resourceOwner(account).instance(instance.toBuilder().createdByAccount(account).build()).build();
+    }
+
+    private static SdkPojo list(RequestContext context, ListInstancesRequest request) {
+        String id = service(context, request.serviceId()).id();
+        String account = context.region().account();
+        var page = page(request, List.of(id), CloudMapInstances.ofService(context.state(), id).map(InstanceRow::instance), Instance::id);
+        return ListInstancesResponse.builder().resourceOwner(account)
+                .instances(page.rows().stream().map(each -> InstanceSummary.builder().id(each.id()).attributes(each.attributes()).createdByAccount(account).build()).toList())
+                .nextToken(page.nextToken()).build();
+    }
+
+    private static HealthStatus health(Service service, InstanceRow row) {
+        if (service.healthCheckCustomConfig() == null) {
+            return HealthStatus.UNKNOWN;
+        }
+        return row.healthy() ? HealthStatus.HEALTHY : HealthStatus.UNHEALTHY;
+    }
+
+    private static SdkPojo getHealth(RequestContext context, GetInstancesHealthStatusRequest request) {
+        Service service = service(context, request.serviceId()).model().service();
+        Stream<InstanceRow> rows = request.instances().isEmpty() ? CloudMapInstances.ofService(context.state(), service.id())
+                : request.instances().stream().sorted().distinct().map(id -> instance(context, service.id(), id));
+        var page = page(request, List.of(service.id(), request.instances()), rows, row -> row.instance().id());
+        var status = new TreeMap<String, HealthStatus>();
+        page.rows().forEach(row -> status.put(row.instance().id(), health(service, row)));
+        return GetInstancesHealthStatusResponse.builder().status(status).nextToken(page.nextToken()).build();
+    }
+
+    private static SdkPojo updateHealth(RequestContext context, UpdateInstanceCustomHealthStatusRequest request) {
+        Service service = service(context, request.serviceId()).model().service();
+        if (service.healthCheckCustomConfig() == null) {
+            throw AwsErrors.of("CustomHealthNotFound", "Service %s has no custom health check.".formatted(service.id()));
+        }
+        boolean healthy = request.status() == CustomHealthStatus.HEALTHY;
+        context.resources(INSTANCES).update(InstanceRow.key(service.id(), request.instanceId()),
+                row -> row.withModel(new InstanceRow(service.id(), row.model().instance(), healthy, row.model().taskId())));
+        return UpdateInstanceCustomHealthStatusResponse.builder().build();
+    }
+
+    private static Resource<ServiceRow> discoverService(RequestContext context, String namespaceName, String serviceName) {
+        Resource<NamespaceRow> namespace = CloudMapNamespaces.find(context.state(), namespaceName);
+        if (namespace == null) {
+            throw AwsErrors.of(NAMESPACES.notFound(namespaceName));
+        }
+        Resource<ServiceRow> service = CloudMapServices.findByName(context.state(), namespace.id(), serviceName);
+        if (service == null) {
+            throw AwsErrors.of(SERVICES.notFound(serviceName));
+        }
+        return service;
+    }
+
+    private static SdkPojo discover(RequestContext context, DiscoverInstancesRequest request) {
+        Resource<ServiceRow> row = discoverService(context, request.namespaceName(), request.serviceName());
+        Service service = row.model().service();
+        List<InstanceRow> found = having(CloudMapInstances.ofService(context.state(), row.id()).toList(), request.queryParameters());
+        if (service.healthCheckCustomConfig() != null) {
+            found = filterByHealth(found, Objects.requireNonNullElse(request.healthStatus(), HealthStatusFilter.HEALTHY));
+        }
+        List<InstanceRow> preferred = having(found, request.optionalParameters());
+        var shuffled = new ArrayList<>(preferred.isEmpty() ? found : preferred);
+        Collections.shuffle(shuffled, context.node().random());
+        String namespaceName = namespace(context, service.namespaceId()).model().httpName();
+        return DiscoverInstancesResponse.builder().instancesRevision(row.version())
+                .instances(shuffled.stream().limit(Objects.requireNonNullElse(request.maxResults(), DEFAULT_DISCOVERY_RESULTS))
+                        .map(each -> HttpInstanceSummary.builder().instanceId(each.instance().id()).namespaceName(namespaceName).serviceName(service.name())
+                                .healthStatus(health(service, each)).attributes(each.instance().attributes()).build())
+                        .toList())
+                .build();
+    }
+
+    private static List<InstanceRow> having(List<InstanceRow> rows, Map<String, String> attributes) {
+        return rows.stream().filter(row -> row.instance().attributes().entrySet().containsAll(attributes.entrySet())).toList();
+    }
+
+    private static List<InstanceRow> filterByHealth(List<InstanceRow> rows, HealthStatusFilter filter) {
+        List<InstanceRow> healthy = rows.stream().filter(InstanceRow::healthy).toList();
+        return switch (filter) {
+            case ALL -> rows;
+            case UNHEALTHY -> rows.stream().filter(row -> !row.healthy()).toList();
+            case HEALTHY_OR_ELSE_ALL -> healthy.isEmpty() ? rows : healthy;
+            case HEALTHY, UNKNOWN_TO_SDK_VERSION -> healthy;
+        };
+    }
+
+    private static SdkPojo discoverRevision(RequestContext context, DiscoverInstancesRevisionRequest request) {
+        return DiscoverInstancesRevisionResponse.builder().instancesRevision(discoverService(context, request.namespaceName(), request.serviceName()).version()).build();
+    }
+}
