@@ -36,6 +36,7 @@ import io.gantry.control.services.logs.core.LogsState;
 import io.gantry.control.services.route53.core.Route53State;
 import io.gantry.control.services.secretsmanager.SecretsManagerModule;
 import io.gantry.control.services.secretsmanager.core.SecretsState;
+import io.gantry.control.services.servicediscovery.CloudMapModule;
 import io.gantry.control.services.servicediscovery.core.CloudMapState;
 import io.gantry.control.services.ssm.SsmModule;
 import io.gantry.control.services.ssm.core.SsmState;
@@ -77,6 +78,7 @@ public final class Modules implements Schema.Source {
                 new Ec2Module(node, new Ec2Instances()),
                 new ElbModule(node, new InstancePorts()),
                 new AcmModule(node, tls),
+                new CloudMapModule(node),
                 new SsmModule(node),
                 new IamModule(node),
                 new SecretsManagerModule(node),

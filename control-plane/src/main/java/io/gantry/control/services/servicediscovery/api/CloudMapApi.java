@@ -1,5 +1,7 @@
 package io.gantry.control.services.servicediscovery.api;
 
+import io.gantry.common.wire.Api;
+import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Operations;
 
 /** Registers the handlers of Cloud Map. */
@@ -7,7 +9,9 @@ public final class CloudMapApi {
     private CloudMapApi() {}
 
     public static Api of(NodeContext node) {
-        Api api = Api.json("servicediscovery", "Route53AutoNaming_v20170314").violations(all -> CloudMapRequests.invalid(String.join("; ", all)));
+        Api api =
+                Api.json("servicediscovery", "Route53AutoNaming_v20170314")
+                        .violations(all -> CloudMapRequests.invalid(String.join("; ", all)));
         var operations = new Operations(node, api);
         NamespaceApi.serve(operations);
         ServiceApi.serve(operations);

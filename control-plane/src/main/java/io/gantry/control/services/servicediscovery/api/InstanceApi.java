@@ -1,26 +1,55 @@
 package io.gantry.control.services.servicediscovery.api;
 
-import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.kernel.state.Reply.Rejected;
-import io.gantry.control.services.servicediscovery.core.CloudMapState.InstanceRow;
-import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
-import io.gantry.control.services.servicediscovery.core.CloudMapState.ServiceRow;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.INSTANCES;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.NAMESPACES;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.OPERATIONS;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.SERVICES;
-import software.amazon.awssdk.services.servicediscovery.model.*;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.invalid;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.require;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.matches;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.operation;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.page;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.service;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
-import io.gantry.control.aws.Pages;
-import io.gantry.control.aws.Permissions;
+import static io.gantry.control.services.servicediscovery.core.CloudMapState.INSTANCES;
+import static io.gantry.control.services.servicediscovery.core.CloudMapState.NAMESPACES;
+import static io.gantry.control.services.servicediscovery.core.CloudMapState.SERVICES;
+
+import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.RequestContext;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.services.servicediscovery.core.CloudMapCommands;
+import io.gantry.control.services.servicediscovery.core.CloudMapInstances;
+import io.gantry.control.services.servicediscovery.core.CloudMapNamespaces;
+import io.gantry.control.services.servicediscovery.core.CloudMapServices;
+import io.gantry.control.services.servicediscovery.core.CloudMapState.InstanceRow;
+import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
+import io.gantry.control.services.servicediscovery.core.CloudMapState.ServiceRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.servicediscovery.model.CustomHealthStatus;
+import software.amazon.awssdk.services.servicediscovery.model.DeregisterInstanceRequest;
+import software.amazon.awssdk.services.servicediscovery.model.DeregisterInstanceResponse;
+import software.amazon.awssdk.services.servicediscovery.model.DiscoverInstancesRequest;
+import software.amazon.awssdk.services.servicediscovery.model.DiscoverInstancesResponse;
+import software.amazon.awssdk.services.servicediscovery.model.DiscoverInstancesRevisionRequest;
+import software.amazon.awssdk.services.servicediscovery.model.DiscoverInstancesRevisionResponse;
+import software.amazon.awssdk.services.servicediscovery.model.GetInstanceRequest;
+import software.amazon.awssdk.services.servicediscovery.model.GetInstanceResponse;
+import software.amazon.awssdk.services.servicediscovery.model.GetInstancesHealthStatusRequest;
+import software.amazon.awssdk.services.servicediscovery.model.GetInstancesHealthStatusResponse;
+import software.amazon.awssdk.services.servicediscovery.model.HealthStatus;
+import software.amazon.awssdk.services.servicediscovery.model.HealthStatusFilter;
+import software.amazon.awssdk.services.servicediscovery.model.HttpInstanceSummary;
+import software.amazon.awssdk.services.servicediscovery.model.Instance;
+import software.amazon.awssdk.services.servicediscovery.model.InstanceSummary;
+import software.amazon.awssdk.services.servicediscovery.model.ListInstancesRequest;
+import software.amazon.awssdk.services.servicediscovery.model.ListInstancesResponse;
+import software.amazon.awssdk.services.servicediscovery.model.RegisterInstanceRequest;
+import software.amazon.awssdk.services.servicediscovery.model.RegisterInstanceResponse;
+import software.amazon.awssdk.services.servicediscovery.model.Service;
+import software.amazon.awssdk.services.servicediscovery.model.UpdateInstanceCustomHealthStatusRequest;
+import software.amazon.awssdk.services.servicediscovery.model.UpdateInstanceCustomHealthStatusResponse;
 
 /** Serves instances, their health and their discovery. */
 final class InstanceApi {
@@ -42,33 +71,70 @@ final class InstanceApi {
 
     private static SdkPojo register(RequestContext context, RegisterInstanceRequest request) {
         Service service = service(context, request.serviceId()).model().service();
-        Instance instance = Instance.builder().id(request.instanceId()).creatorRequestId(request.creatorRequestId()).attributes(new TreeMap<>(request.attributes())).build();
-        InstanceValidator.validate(service, namespace(context, service.namespaceId()).model().namespace(), instance);
-        return RegisterInstanceResponse.builder().operationId(operation(context, new CloudMapCommands.RegisterInstance(service.id(), instance))).build();
+        Instance instance =
+                Instance.builder()
+                        .id(request.instanceId())
+                        .creatorRequestId(request.creatorRequestId())
+                        .attributes(new TreeMap<>(request.attributes()))
+                        .build();
+        InstanceValidator.validate(
+                service, namespace(context, service.namespaceId()).model().namespace(), instance);
+        return RegisterInstanceResponse.builder()
+                .operationId(
+                        operation(
+                                context,
+                                new CloudMapCommands.RegisterInstance(service.id(), instance)))
+                .build();
     }
 
     private static SdkPojo deregister(RequestContext context, DeregisterInstanceRequest request) {
-        var command = new CloudMapCommands.DeregisterInstance(service(context, request.serviceId()).id(), request.instanceId());
-        return DeregisterInstanceResponse.builder().operationId(operation(context, command)).build();
+        var command =
+                new CloudMapCommands.DeregisterInstance(
+                        service(context, request.serviceId()).id(), request.instanceId());
+        return DeregisterInstanceResponse.builder()
+                .operationId(operation(context, command))
+                .build();
     }
 
-    private static InstanceRow instance(RequestContext context, String serviceId, String instanceId) {
+    private static InstanceRow instance(
+            RequestContext context, String serviceId, String instanceId) {
         return context.resources(INSTANCES).get(InstanceRow.key(serviceId, instanceId)).model();
     }
 
     private static SdkPojo get(RequestContext context, GetInstanceRequest request) {
-        Instance instance = instance(context, service(context, request.serviceId()).id(), request.instanceId()).instance();
+        Instance instance =
+                instance(context, service(context, request.serviceId()).id(), request.instanceId())
+                        .instance();
         String account = context.region().account();
-        return GetInstanceResponse.builder().resourceOwner(account).instance(instance.toBuilder().createdByAccount(account).build()).build();
+        return GetInstanceResponse.builder()
+                .resourceOwner(account)
+                .instance(instance.toBuilder().createdByAccount(account).build())
+                .build();
     }
 
     private static SdkPojo list(RequestContext context, ListInstancesRequest request) {
         String id = service(context, request.serviceId()).id();
         String account = context.region().account();
-        var page = page(request, List.of(id), CloudMapInstances.ofService(context.state(), id).map(InstanceRow::instance), Instance::id);
-        return ListInstancesResponse.builder().resourceOwner(account)
-                .instances(page.rows().stream().map(each -> InstanceSummary.builder().id(each.id()).attributes(each.attributes()).createdByAccount(account).build()).toList())
-                .nextToken(page.nextToken()).build();
+        var page =
+                page(
+                        request,
+                        List.of(id),
+                        CloudMapInstances.ofService(context.state(), id).map(InstanceRow::instance),
+                        Instance::id);
+        return ListInstancesResponse.builder()
+                .resourceOwner(account)
+                .instances(
+                        page.rows().stream()
+                                .map(
+                                        each ->
+                                                InstanceSummary.builder()
+                                                        .id(each.id())
+                                                        .attributes(each.attributes())
+                                                        .createdByAccount(account)
+                                                        .build())
+                                .toList())
+                .nextToken(page.nextToken())
+                .build();
     }
 
     private static HealthStatus health(Service service, InstanceRow row) {
@@ -78,33 +144,60 @@ final class InstanceApi {
         return row.healthy() ? HealthStatus.HEALTHY : HealthStatus.UNHEALTHY;
     }
 
-    private static SdkPojo getHealth(RequestContext context, GetInstancesHealthStatusRequest request) {
+    private static SdkPojo getHealth(
+            RequestContext context, GetInstancesHealthStatusRequest request) {
         Service service = service(context, request.serviceId()).model().service();
-        Stream<InstanceRow> rows = request.instances().isEmpty() ? CloudMapInstances.ofService(context.state(), service.id())
-                : request.instances().stream().sorted().distinct().map(id -> instance(context, service.id(), id));
-        var page = page(request, List.of(service.id(), request.instances()), rows, row -> row.instance().id());
+        Stream<InstanceRow> rows =
+                request.instances().isEmpty()
+                        ? CloudMapInstances.ofService(context.state(), service.id())
+                        : request.instances().stream()
+                                .sorted()
+                                .distinct()
+                                .map(id -> instance(context, service.id(), id));
+        var page =
+                page(
+                        request,
+                        List.of(service.id(), request.instances()),
+                        rows,
+                        row -> row.instance().id());
         var status = new TreeMap<String, HealthStatus>();
         page.rows().forEach(row -> status.put(row.instance().id(), health(service, row)));
-        return GetInstancesHealthStatusResponse.builder().status(status).nextToken(page.nextToken()).build();
+        return GetInstancesHealthStatusResponse.builder()
+                .status(status)
+                .nextToken(page.nextToken())
+                .build();
     }
 
-    private static SdkPojo updateHealth(RequestContext context, UpdateInstanceCustomHealthStatusRequest request) {
+    private static SdkPojo updateHealth(
+            RequestContext context, UpdateInstanceCustomHealthStatusRequest request) {
         Service service = service(context, request.serviceId()).model().service();
         if (service.healthCheckCustomConfig() == null) {
-            throw AwsErrors.of("CustomHealthNotFound", "Service %s has no custom health check.".formatted(service.id()));
+            throw AwsErrors.of(
+                    "CustomHealthNotFound",
+                    "Service %s has no custom health check.".formatted(service.id()));
         }
         boolean healthy = request.status() == CustomHealthStatus.HEALTHY;
-        context.resources(INSTANCES).update(InstanceRow.key(service.id(), request.instanceId()),
-                row -> row.withModel(new InstanceRow(service.id(), row.model().instance(), healthy, row.model().taskId())));
+        context.resources(INSTANCES)
+                .update(
+                        InstanceRow.key(service.id(), request.instanceId()),
+                        row ->
+                                row.withModel(
+                                        new InstanceRow(
+                                                service.id(),
+                                                row.model().instance(),
+                                                healthy,
+                                                row.model().taskId())));
         return UpdateInstanceCustomHealthStatusResponse.builder().build();
     }
 
-    private static Resource<ServiceRow> discoverService(RequestContext context, String namespaceName, String serviceName) {
+    private static Resource<ServiceRow> discoverService(
+            RequestContext context, String namespaceName, String serviceName) {
         Resource<NamespaceRow> namespace = CloudMapNamespaces.find(context.state(), namespaceName);
         if (namespace == null) {
             throw AwsErrors.of(NAMESPACES.notFound(namespaceName));
         }
-        Resource<ServiceRow> service = CloudMapServices.findByName(context.state(), namespace.id(), serviceName);
+        Resource<ServiceRow> service =
+                CloudMapServices.findByName(context.state(), namespace.id(), serviceName);
         if (service == null) {
             throw AwsErrors.of(SERVICES.notFound(serviceName));
         }
@@ -112,29 +205,58 @@ final class InstanceApi {
     }
 
     private static SdkPojo discover(RequestContext context, DiscoverInstancesRequest request) {
-        Resource<ServiceRow> row = discoverService(context, request.namespaceName(), request.serviceName());
+        Resource<ServiceRow> row =
+                discoverService(context, request.namespaceName(), request.serviceName());
         Service service = row.model().service();
-        List<InstanceRow> found = having(CloudMapInstances.ofService(context.state(), row.id()).toList(), request.queryParameters());
+        List<InstanceRow> found =
+                having(
+                        CloudMapInstances.ofService(context.state(), row.id()).toList(),
+                        request.queryParameters());
         if (service.healthCheckCustomConfig() != null) {
-            found = filterByHealth(found, Objects.requireNonNullElse(request.healthStatus(), HealthStatusFilter.HEALTHY));
+            found =
+                    filterByHealth(
+                            found,
+                            Objects.requireNonNullElse(
+                                    request.healthStatus(), HealthStatusFilter.HEALTHY));
         }
         List<InstanceRow> preferred = having(found, request.optionalParameters());
         var shuffled = new ArrayList<>(preferred.isEmpty() ? found : preferred);
         Collections.shuffle(shuffled, context.node().random());
         String namespaceName = namespace(context, service.namespaceId()).model().httpName();
-        return DiscoverInstancesResponse.builder().instancesRevision(row.version())
-                .instances(shuffled.stream().limit(Objects.requireNonNullElse(request.maxResults(), DEFAULT_DISCOVERY_RESULTS))
-                        .map(each -> HttpInstanceSummary.builder().instanceId(each.instance().id()).namespaceName(namespaceName).serviceName(service.name())
-                                .healthStatus(health(service, each)).attributes(each.instance().attributes()).build())
-                        .toList())
+        return DiscoverInstancesResponse.builder()
+                .instancesRevision(row.version())
+                .instances(
+                        shuffled.stream()
+                                .limit(
+                                        Objects.requireNonNullElse(
+                                                request.maxResults(), DEFAULT_DISCOVERY_RESULTS))
+                                .map(
+                                        each ->
+                                                HttpInstanceSummary.builder()
+                                                        .instanceId(each.instance().id())
+                                                        .namespaceName(namespaceName)
+                                                        .serviceName(service.name())
+                                                        .healthStatus(health(service, each))
+                                                        .attributes(each.instance().attributes())
+                                                        .build())
+                                .toList())
                 .build();
     }
 
-    private static List<InstanceRow> having(List<InstanceRow> rows, Map<String, String> attributes) {
-        return rows.stream().filter(row -> row.instance().attributes().entrySet().containsAll(attributes.entrySet())).toList();
+    private static List<InstanceRow> having(
+            List<InstanceRow> rows, Map<String, String> attributes) {
+        return rows.stream()
+                .filter(
+                        row ->
+                                row.instance()
+                                        .attributes()
+                                        .entrySet()
+                                        .containsAll(attributes.entrySet()))
+                .toList();
     }
 
-    private static List<InstanceRow> filterByHealth(List<InstanceRow> rows, HealthStatusFilter filter) {
+    private static List<InstanceRow> filterByHealth(
+            List<InstanceRow> rows, HealthStatusFilter filter) {
         List<InstanceRow> healthy = rows.stream().filter(InstanceRow::healthy).toList();
         return switch (filter) {
             case ALL -> rows;
@@ -144,7 +266,12 @@ final class InstanceApi {
         };
     }
 
-    private static SdkPojo discoverRevision(RequestContext context, DiscoverInstancesRevisionRequest request) {
-        return DiscoverInstancesRevisionResponse.builder().instancesRevision(discoverService(context, request.namespaceName(), request.serviceName()).version()).build();
+    private static SdkPojo discoverRevision(
+            RequestContext context, DiscoverInstancesRevisionRequest request) {
+        return DiscoverInstancesRevisionResponse.builder()
+                .instancesRevision(
+                        discoverService(context, request.namespaceName(), request.serviceName())
+                                .version())
+                .build();
     }
 }

@@ -1,74 +1,100 @@
 package io.gantry.control.services.servicediscovery.api;
 
-import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.kernel.state.Reply.Rejected;
-import io.gantry.control.services.servicediscovery.core.CloudMapState.InstanceRow;
-import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
-import io.gantry.control.services.servicediscovery.core.CloudMapState.ServiceRow;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.INSTANCES;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.NAMESPACES;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.OPERATIONS;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.SERVICES;
-import software.amazon.awssdk.services.servicediscovery.model.*;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.invalid;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.require;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.matches;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.operation;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.page;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.service;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
-import io.gantry.control.aws.Pages;
-import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.Operations;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.require;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.service;
+import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.ALIAS;
+import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.CNAME;
+import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.INITIAL_HEALTH;
 import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.IPV4;
 import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.IPV6;
 import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.PORT;
-import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.CNAME;
-import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.ALIAS;
-import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.INITIAL_HEALTH;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.services.servicediscovery.model.DnsConfig;
+import software.amazon.awssdk.services.servicediscovery.model.Instance;
+import software.amazon.awssdk.services.servicediscovery.model.Namespace;
+import software.amazon.awssdk.services.servicediscovery.model.RecordType;
+import software.amazon.awssdk.services.servicediscovery.model.RoutingPolicy;
+import software.amazon.awssdk.services.servicediscovery.model.Service;
 
 /** Validates the attributes of an instance against the DNS records of its service. */
 final class InstanceValidator {
     private static final int MAX_CUSTOM_ATTRIBUTES = 30;
     private static final int MAX_TOTAL_LENGTH = 5_000;
     private static final int MAX_PORT = 65_535;
-    private static final Pattern IPV4_ADDRESS = Pattern.compile("((25[0-5]|(2[0-4]|1\\d|[1-9])?\\d)(\\.(?!$)|$)){4}");
+    private static final Pattern IPV4_ADDRESS =
+            Pattern.compile("((25[0-5]|(2[0-4]|1\\d|[1-9])?\\d)(\\.(?!$)|$)){4}");
 
     private InstanceValidator() {}
 
     static void validate(Service service, Namespace namespace, Instance instance) {
         Map<String, String> attributes = instance.attributes();
         CloudMapRequests.validateAttributeLengths(attributes);
-        require(attributes.keySet().stream().filter(key -> !key.startsWith("AWS_")).count() <= MAX_CUSTOM_ATTRIBUTES,
-                "An instance can have at most %d custom attributes.".formatted(MAX_CUSTOM_ATTRIBUTES));
-        require(attributes.entrySet().stream().mapToInt(each -> each.getKey().length() + each.getValue().length()).sum() <= MAX_TOTAL_LENGTH,
-                "The attributes can have at most %d characters in all.".formatted(MAX_TOTAL_LENGTH));
-        require(!attributes.containsKey("AWS_EC2_INSTANCE_ID"), "Gantry does not support AWS_EC2_INSTANCE_ID. Set AWS_INSTANCE_IPV4.");
-        attributes.forEach((key, value) -> require(isValid(key, value), "'%s' is not a valid value of %s.".formatted(value, key)));
+        require(
+                attributes.keySet().stream().filter(key -> !key.startsWith("AWS_")).count()
+                        <= MAX_CUSTOM_ATTRIBUTES,
+                "An instance can have at most %d custom attributes."
+                        .formatted(MAX_CUSTOM_ATTRIBUTES));
+        require(
+                attributes.entrySet().stream()
+                                .mapToInt(each -> each.getKey().length() + each.getValue().length())
+                                .sum()
+                        <= MAX_TOTAL_LENGTH,
+                "The attributes can have at most %d characters in all."
+                        .formatted(MAX_TOTAL_LENGTH));
+        require(
+                !attributes.containsKey("AWS_EC2_INSTANCE_ID"),
+                "Gantry does not support AWS_EC2_INSTANCE_ID. Set AWS_INSTANCE_IPV4.");
+        attributes.forEach(
+                (key, value) ->
+                        require(
+                                isValid(key, value),
+                                "'%s' is not a valid value of %s.".formatted(value, key)));
         DnsConfig dns = service.dnsConfig();
         if (attributes.containsKey(ALIAS)) {
-            require(dns != null && dns.routingPolicy() == RoutingPolicy.WEIGHTED
-                            && dns.dnsRecords().stream().allMatch(record -> record.type() == RecordType.A || record.type() == RecordType.AAAA)
-                            && attributes.keySet().stream().noneMatch(key -> key.startsWith("AWS_INSTANCE_")),
-                    ALIAS + " needs a WEIGHTED service with A or AAAA records, and excludes the AWS_INSTANCE attributes.");
+            require(
+                    dns != null
+                            && dns.routingPolicy() == RoutingPolicy.WEIGHTED
+                            && dns.dnsRecords().stream()
+                                    .allMatch(
+                                            record ->
+                                                    record.type() == RecordType.A
+                                                            || record.type() == RecordType.AAAA)
+                            && attributes.keySet().stream()
+                                    .noneMatch(key -> key.startsWith("AWS_INSTANCE_")),
+                    ALIAS
+                            + " needs a WEIGHTED service with A or AAAA records, and excludes the AWS_INSTANCE attributes.");
         } else if (dns != null) {
-            String host = String.join(".", instance.id(), service.name(), namespace.name()).replace("...", ".");
+            String host =
+                    String.join(".", instance.id(), service.name(), namespace.name())
+                            .replace("...", ".");
             dns.dnsRecords().forEach(record -> validate(record.type(), attributes, host));
         }
     }
 
     private static void validate(RecordType type, Map<String, String> attributes, String host) {
-        String required = switch (type) {
-            case A -> IPV4;
-            case AAAA -> IPV6;
-            case CNAME -> CNAME;
-            case SRV, UNKNOWN_TO_SDK_VERSION -> PORT;
-        };
-        require(attributes.containsKey(required), "%s is required for a service with %s records.".formatted(required, type));
+        String required =
+                switch (type) {
+                    case A -> IPV4;
+                    case AAAA -> IPV6;
+                    case CNAME -> CNAME;
+                    case SRV, UNKNOWN_TO_SDK_VERSION -> PORT;
+                };
+        require(
+                attributes.containsKey(required),
+                "%s is required for a service with %s records.".formatted(required, type));
         if (type == RecordType.SRV) {
-            require(attributes.containsKey(IPV4) || attributes.containsKey(IPV6), "%s or %s is required for a service with SRV records.".formatted(IPV4, IPV6));
-            require(CloudMapRequests.isDomainName(host), "The instance id makes %s the target of its SRV record, which is not a valid domain name.".formatted(host));
+            require(
+                    attributes.containsKey(IPV4) || attributes.containsKey(IPV6),
+                    "%s or %s is required for a service with SRV records.".formatted(IPV4, IPV6));
+            require(
+                    CloudMapRequests.isDomainName(host),
+                    "The instance id makes %s the target of its SRV record, which is not a valid domain name."
+                            .formatted(host));
         }
     }
 
@@ -86,7 +112,8 @@ final class InstanceValidator {
 
     private static boolean isIpv6(String text) {
         try {
-            return text.matches("[\\p{XDigit}:.]+") && InetAddress.ofLiteral(text) instanceof Inet6Address;
+            return text.matches("[\\p{XDigit}:.]+")
+                    && InetAddress.ofLiteral(text) instanceof Inet6Address;
         } catch (IllegalArgumentException malformed) {
             return false;
         }

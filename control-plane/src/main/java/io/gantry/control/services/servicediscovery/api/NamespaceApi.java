@@ -1,26 +1,49 @@
 package io.gantry.control.services.servicediscovery.api;
 
-import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.kernel.state.Reply.Rejected;
-import io.gantry.control.services.servicediscovery.core.CloudMapState.InstanceRow;
-import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
-import io.gantry.control.services.servicediscovery.core.CloudMapState.ServiceRow;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.INSTANCES;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.NAMESPACES;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.OPERATIONS;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.SERVICES;
-import software.amazon.awssdk.services.servicediscovery.model.*;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.invalid;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.require;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.matches;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.operation;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.page;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.service;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
-import io.gantry.control.aws.Pages;
-import io.gantry.control.aws.Permissions;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.require;
+import static io.gantry.control.services.servicediscovery.core.CloudMapState.NAMESPACES;
+
 import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.services.ec2.core.DefaultVpc;
+import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.servicediscovery.core.CloudMapCommands;
+import io.gantry.control.services.servicediscovery.core.CloudMapIds;
+import io.gantry.control.services.servicediscovery.core.CloudMapServices;
+import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.servicediscovery.model.CreateHttpNamespaceRequest;
+import software.amazon.awssdk.services.servicediscovery.model.CreateHttpNamespaceResponse;
+import software.amazon.awssdk.services.servicediscovery.model.CreatePrivateDnsNamespaceRequest;
+import software.amazon.awssdk.services.servicediscovery.model.CreatePrivateDnsNamespaceResponse;
+import software.amazon.awssdk.services.servicediscovery.model.CreatePublicDnsNamespaceRequest;
+import software.amazon.awssdk.services.servicediscovery.model.CreatePublicDnsNamespaceResponse;
+import software.amazon.awssdk.services.servicediscovery.model.DeleteNamespaceRequest;
+import software.amazon.awssdk.services.servicediscovery.model.DeleteNamespaceResponse;
+import software.amazon.awssdk.services.servicediscovery.model.GetNamespaceRequest;
+import software.amazon.awssdk.services.servicediscovery.model.GetNamespaceResponse;
+import software.amazon.awssdk.services.servicediscovery.model.ListNamespacesRequest;
+import software.amazon.awssdk.services.servicediscovery.model.ListNamespacesResponse;
+import software.amazon.awssdk.services.servicediscovery.model.Namespace;
+import software.amazon.awssdk.services.servicediscovery.model.NamespaceFilterName;
+import software.amazon.awssdk.services.servicediscovery.model.NamespaceSummary;
+import software.amazon.awssdk.services.servicediscovery.model.NamespaceType;
+import software.amazon.awssdk.services.servicediscovery.model.PrivateDnsNamespaceChange;
+import software.amazon.awssdk.services.servicediscovery.model.PublicDnsNamespaceChange;
+import software.amazon.awssdk.services.servicediscovery.model.UpdateHttpNamespaceRequest;
+import software.amazon.awssdk.services.servicediscovery.model.UpdateHttpNamespaceResponse;
+import software.amazon.awssdk.services.servicediscovery.model.UpdatePrivateDnsNamespaceRequest;
+import software.amazon.awssdk.services.servicediscovery.model.UpdatePrivateDnsNamespaceResponse;
+import software.amazon.awssdk.services.servicediscovery.model.UpdatePublicDnsNamespaceRequest;
+import software.amazon.awssdk.services.servicediscovery.model.UpdatePublicDnsNamespaceResponse;
 
 /** Serves namespaces. */
 final class NamespaceApi {
@@ -43,61 +66,150 @@ final class NamespaceApi {
     }
 
     private static SdkPojo createHttp(RequestContext context, CreateHttpNamespaceRequest request) {
-        return CreateHttpNamespaceResponse.builder().operationId(create(context, request, Namespace.builder().type(NamespaceType.HTTP), null)).build();
+        return CreateHttpNamespaceResponse.builder()
+                .operationId(
+                        create(
+                                context,
+                                request,
+                                Namespace.builder().type(NamespaceType.HTTP),
+                                null))
+                .build();
     }
 
-    private static SdkPojo createPrivate(RequestContext context, CreatePrivateDnsNamespaceRequest request) {
-        require(CloudMapRequests.isDomainName(request.name()), "%s is not a valid domain name.".formatted(request.name()));
-        require(Ec2State.VPCS.find(DefaultVpc.include(context.state()), request.vpc()) != null, "The VPC %s does not exist.".formatted(request.vpc()));
-        long ttl = request.properties() == null ? PRIVATE_SOA_TTL : request.properties().dnsProperties().soa().ttl();
-        return CreatePrivateDnsNamespaceResponse.builder().operationId(create(context, request, dns(NamespaceType.DNS_PRIVATE, ttl), request.vpc())).build();
+    private static SdkPojo createPrivate(
+            RequestContext context, CreatePrivateDnsNamespaceRequest request) {
+        require(
+                CloudMapRequests.isDomainName(request.name()),
+                "%s is not a valid domain name.".formatted(request.name()));
+        require(
+                Ec2State.VPCS.find(DefaultVpc.include(context.state()), request.vpc()) != null,
+                "The VPC %s does not exist.".formatted(request.vpc()));
+        long ttl =
+                request.properties() == null
+                        ? PRIVATE_SOA_TTL
+                        : request.properties().dnsProperties().soa().ttl();
+        return CreatePrivateDnsNamespaceResponse.builder()
+                .operationId(
+                        create(
+                                context,
+                                request,
+                                dns(NamespaceType.DNS_PRIVATE, ttl),
+                                request.vpc()))
+                .build();
     }
 
-    private static SdkPojo createPublic(RequestContext context, CreatePublicDnsNamespaceRequest request) {
-        long ttl = request.properties() == null ? PUBLIC_SOA_TTL : request.properties().dnsProperties().soa().ttl();
-        return CreatePublicDnsNamespaceResponse.builder().operationId(create(context, request, dns(NamespaceType.DNS_PUBLIC, ttl), null)).build();
+    private static SdkPojo createPublic(
+            RequestContext context, CreatePublicDnsNamespaceRequest request) {
+        long ttl =
+                request.properties() == null
+                        ? PUBLIC_SOA_TTL
+                        : request.properties().dnsProperties().soa().ttl();
+        return CreatePublicDnsNamespaceResponse.builder()
+                .operationId(create(context, request, dns(NamespaceType.DNS_PUBLIC, ttl), null))
+                .build();
     }
 
     private static Namespace.Builder dns(NamespaceType type, long soaTtl) {
-        return Namespace.builder().type(type).properties(properties -> properties.dnsProperties(dns -> dns.soa(soa -> soa.ttl(soaTtl))));
+        return Namespace.builder()
+                .type(type)
+                .properties(
+                        properties ->
+                                properties.dnsProperties(dns -> dns.soa(soa -> soa.ttl(soaTtl))));
     }
 
-    private static String create(RequestContext context, SdkPojo request, Namespace.Builder draft, @Nullable String vpcId) {
+    private static String create(
+            RequestContext context,
+            SdkPojo request,
+            Namespace.Builder draft,
+            @Nullable String vpcId) {
         draft.name(RequestMembers.text(request, "name"))
                 .description((String) RequestMembers.valueOf(request, "description"))
                 .creatorRequestId((String) RequestMembers.valueOf(request, "creatorRequestId"));
-        return operation(context, new CloudMapCommands.CreateNamespace(new NamespaceRow(draft.build(), vpcId), TagApi.tagsOf(request)));
+        return operation(
+                context,
+                new CloudMapCommands.CreateNamespace(
+                        new NamespaceRow(draft.build(), vpcId), TagApi.tagsOf(request)));
     }
 
     private static SdkPojo updateHttp(RequestContext context, UpdateHttpNamespaceRequest request) {
-        return UpdateHttpNamespaceResponse.builder().operationId(update(context, request.id(), NamespaceType.HTTP, request.namespace().description(), null)).build();
+        return UpdateHttpNamespaceResponse.builder()
+                .operationId(
+                        update(
+                                context,
+                                request.id(),
+                                NamespaceType.HTTP,
+                                request.namespace().description(),
+                                null))
+                .build();
     }
 
-    private static SdkPojo updatePrivate(RequestContext context, UpdatePrivateDnsNamespaceRequest request) {
+    private static SdkPojo updatePrivate(
+            RequestContext context, UpdatePrivateDnsNamespaceRequest request) {
         PrivateDnsNamespaceChange change = request.namespace();
-        Long ttl = change.properties() == null ? null : change.properties().dnsProperties().soa().ttl();
-        return UpdatePrivateDnsNamespaceResponse.builder().operationId(update(context, request.id(), NamespaceType.DNS_PRIVATE, change.description(), ttl)).build();
+        Long ttl =
+                change.properties() == null
+                        ? null
+                        : change.properties().dnsProperties().soa().ttl();
+        return UpdatePrivateDnsNamespaceResponse.builder()
+                .operationId(
+                        update(
+                                context,
+                                request.id(),
+                                NamespaceType.DNS_PRIVATE,
+                                change.description(),
+                                ttl))
+                .build();
     }
 
-    private static SdkPojo updatePublic(RequestContext context, UpdatePublicDnsNamespaceRequest request) {
+    private static SdkPojo updatePublic(
+            RequestContext context, UpdatePublicDnsNamespaceRequest request) {
         PublicDnsNamespaceChange change = request.namespace();
-        Long ttl = change.properties() == null ? null : change.properties().dnsProperties().soa().ttl();
-        return UpdatePublicDnsNamespaceResponse.builder().operationId(update(context, request.id(), NamespaceType.DNS_PUBLIC, change.description(), ttl)).build();
+        Long ttl =
+                change.properties() == null
+                        ? null
+                        : change.properties().dnsProperties().soa().ttl();
+        return UpdatePublicDnsNamespaceResponse.builder()
+                .operationId(
+                        update(
+                                context,
+                                request.id(),
+                                NamespaceType.DNS_PUBLIC,
+                                change.description(),
+                                ttl))
+                .build();
     }
 
-    private static String update(RequestContext context, String id, NamespaceType type, @Nullable String description, @Nullable Long soaTtl) {
+    private static String update(
+            RequestContext context,
+            String id,
+            NamespaceType type,
+            @Nullable String description,
+            @Nullable Long soaTtl) {
         Namespace namespace = namespace(context, id).model().namespace();
         require(namespace.type() == type, "Namespace %s is not of type %s.".formatted(id, type));
-        return operation(context, new CloudMapCommands.UpdateNamespace(namespace.id(), description, soaTtl));
+        return operation(
+                context, new CloudMapCommands.UpdateNamespace(namespace.id(), description, soaTtl));
     }
 
     private static SdkPojo delete(RequestContext context, DeleteNamespaceRequest request) {
-        return DeleteNamespaceResponse.builder().operationId(operation(context, new CloudMapCommands.DeleteNamespace(CloudMapIds.idOf(request.id())))).build();
+        return DeleteNamespaceResponse.builder()
+                .operationId(
+                        operation(
+                                context,
+                                new CloudMapCommands.DeleteNamespace(
+                                        CloudMapIds.idOf(request.id()))))
+                .build();
     }
 
     private static SdkPojo get(RequestContext context, GetNamespaceRequest request) {
         Namespace namespace = namespace(context, request.id()).model().namespace();
-        return GetNamespaceResponse.builder().namespace(namespace.toBuilder().resourceOwner(context.region().account()).serviceCount(serviceCount(context, namespace)).build()).build();
+        return GetNamespaceResponse.builder()
+                .namespace(
+                        namespace.toBuilder()
+                                .resourceOwner(context.region().account())
+                                .serviceCount(serviceCount(context, namespace))
+                                .build())
+                .build();
     }
 
     private static int serviceCount(RequestContext context, Namespace namespace) {
@@ -105,12 +217,31 @@ final class NamespaceApi {
     }
 
     private static SdkPojo list(RequestContext context, ListNamespacesRequest request) {
-        var page = page(request, request.filters(),
-                context.resources(NAMESPACES).list("").map(Resource::model)
-                        .filter(row -> request.filters().stream().allMatch(filter -> matches(valueOf(row, filter.name()), filter.condition(), filter.values())))
-                        .map(NamespaceRow::namespace),
-                Namespace::id);
-        return ListNamespacesResponse.builder().namespaces(page.rows().stream().map(each -> summary(context, each)).toList()).nextToken(page.nextToken()).build();
+        var page =
+                page(
+                        request,
+                        request.filters(),
+                        context.resources(NAMESPACES)
+                                .list("")
+                                .map(Resource::model)
+                                .filter(
+                                        row ->
+                                                request.filters().stream()
+                                                        .allMatch(
+                                                                filter ->
+                                                                        matches(
+                                                                                valueOf(
+                                                                                        row,
+                                                                                        filter
+                                                                                                .name()),
+                                                                                filter.condition(),
+                                                                                filter.values())))
+                                .map(NamespaceRow::namespace),
+                        Namespace::id);
+        return ListNamespacesResponse.builder()
+                .namespaces(page.rows().stream().map(each -> summary(context, each)).toList())
+                .nextToken(page.nextToken())
+                .build();
     }
 
     private static String valueOf(NamespaceRow row, NamespaceFilterName name) {
@@ -124,8 +255,16 @@ final class NamespaceApi {
     }
 
     private static NamespaceSummary summary(RequestContext context, Namespace namespace) {
-        return NamespaceSummary.builder().id(namespace.id()).arn(namespace.arn()).resourceOwner(context.region().account()).name(namespace.name())
-                .type(namespace.type()).description(namespace.description()).serviceCount(serviceCount(context, namespace))
-                .properties(namespace.properties()).createDate(namespace.createDate()).build();
+        return NamespaceSummary.builder()
+                .id(namespace.id())
+                .arn(namespace.arn())
+                .resourceOwner(context.region().account())
+                .name(namespace.name())
+                .type(namespace.type())
+                .description(namespace.description())
+                .serviceCount(serviceCount(context, namespace))
+                .properties(namespace.properties())
+                .createDate(namespace.createDate())
+                .build();
     }
 }

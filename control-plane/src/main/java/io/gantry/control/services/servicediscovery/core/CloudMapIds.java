@@ -5,12 +5,12 @@ import io.gantry.common.model.Arn;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
-import java.nio.charset.StandardCharsets;
-import java.util.UUID;
+import java.util.HexFormat;
+import java.util.SplittableRandom;
 
 /** Derives the ids and ARNs of Cloud Map's resources. */
 public final class CloudMapIds {
-private static final long FNV_PRIME = 0x100000001b3L;
+    private static final long FNV_PRIME = 0x100000001b3L;
 
     private CloudMapIds() {}
 
@@ -31,8 +31,9 @@ private static final long FNV_PRIME = 0x100000001b3L;
                 "%s %d %d %s"
                         .formatted(identity(tx).home(), tx.sequence(), tx.nowMillis(), subject);
         long hash = seed.chars().asLongStream().reduce(0, (sum, c) -> (sum ^ c) * FNV_PRIME);
-var random = new SplittableRandom(hash);
-return HexFormat.of().toHexDigits(random.nextLong()) + HexFormat.of().toHexDigits(random.nextLong());
+        var random = new SplittableRandom(hash);
+        return HexFormat.of().toHexDigits(random.nextLong())
+                + HexFormat.of().toHexDigits(random.nextLong());
     }
 
     static String newId(Tx tx, String prefix, String subject) {

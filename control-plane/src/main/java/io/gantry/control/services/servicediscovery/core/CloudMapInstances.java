@@ -1,18 +1,20 @@
 package io.gantry.control.services.servicediscovery.core;
 
+import static io.gantry.control.services.servicediscovery.core.CloudMapState.INSTANCES;
+import static io.gantry.control.services.servicediscovery.core.CloudMapState.SERVICES;
+
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.kernel.state.Reply.Rejected;
+import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.servicediscovery.core.CloudMapState.InstanceRow;
-import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
 import io.gantry.control.services.servicediscovery.core.CloudMapState.ServiceRow;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.INSTANCES;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.NAMESPACES;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.OPERATIONS;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.SERVICES;
-import software.amazon.awssdk.services.servicediscovery.model.*;
+import java.util.List;
+import java.util.stream.Stream;
 
-/** Finds, registers and deregisters instances. A service's version is the revision of its instances. */
+/**
+ * Finds, registers and deregisters instances. A service's version is the revision of its instances.
+ */
 public final class CloudMapInstances {
     public static final String IPV4 = "AWS_INSTANCE_IPV4";
     public static final String IPV6 = "AWS_INSTANCE_IPV6";
@@ -36,8 +38,14 @@ public final class CloudMapInstances {
         if (old != null && old.model().equals(instance)) {
             return Reply.DONE;
         }
-        Reply reply = INSTANCES.put(tx, old != null ? old.withModel(instance)
-                : Resource.of(key, instance).withReferences(List.of(SERVICES.reference(instance.serviceId()))));
+        Reply reply =
+                INSTANCES.put(
+                        tx,
+                        old != null
+                                ? old.withModel(instance)
+                                : Resource.of(key, instance)
+                                        .withReferences(
+                                                List.of(SERVICES.reference(instance.serviceId()))));
         if (old == null || !old.model().instance().equals(instance.instance())) {
             incrementRevision(tx, instance.serviceId());
         }

@@ -1,14 +1,19 @@
 package io.gantry.control.services.servicediscovery.core;
 
+import io.gantry.common.check.Check;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.route53.core.Route53State;
+import io.gantry.control.services.route53.core.ZoneRow;
 import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.servicediscovery.model.DnsProperties;
 import software.amazon.awssdk.services.servicediscovery.model.Namespace;
 import software.amazon.awssdk.services.servicediscovery.model.NamespaceProperties;
 import software.amazon.awssdk.services.servicediscovery.model.NamespaceType;
@@ -46,12 +51,16 @@ public final class CloudMapNamespaces {
                 given.properties() == null
                         ? NamespaceProperties.builder()
                         : given.properties().toBuilder();
-String arn = CloudMapIds.arn(tx, "namespace/" + id);
-if (given.type() != NamespaceType.HTTP) {
-  String zoneId = Route53State.zoneId(CloudMapIds.derive(tx, arn));
-  if (Route53State.ZONES.put(tx, Resource.of(zoneId, zone(tx, draft, arn))) instanceof Reply.Rejected rejected) { return rejected; }
-  properties.dnsProperties(given.properties().dnsProperties().toBuilder().hostedZoneId(zoneId).build());
-}
+        String arn = CloudMapIds.arn(tx, "namespace/" + id);
+        if (given.type() != NamespaceType.HTTP) {
+            String zoneId = Route53State.zoneId(CloudMapIds.derive(tx, arn));
+            if (Route53State.ZONES.put(tx, Resource.of(zoneId, zone(tx, draft, arn)))
+                    instanceof Reply.Rejected rejected) {
+                return rejected;
+            }
+            properties.dnsProperties(
+                    given.properties().dnsProperties().toBuilder().hostedZoneId(zoneId).build());
+        }
         Namespace namespace =
                 given.toBuilder()
                         .id(id)
@@ -64,20 +73,27 @@ if (given.type() != NamespaceType.HTTP) {
                 tx, Resource.of(id, new NamespaceRow(namespace, draft.vpcId())).withTags(tags));
     }
 
-private static ZoneRow zone(View view, NamespaceRow draft, String arn) {
-  String region = Check.present(view.realm(), "realm").region();
-  String vpcId = draft.vpcId();
-  return new ZoneRow(draft.namespace().name(), arn, "Created by AWS Cloud Map namespace with ARN " + arn,
-     vpcId == null ? List.of() : List.of(new ZoneRow.Vpc(region, vpcId)), arn);
-}
+    private static ZoneRow zone(View view, NamespaceRow draft, String arn) {
+        String region = Check.present(view.realm(), "realm").region();
+        String vpcId = draft.vpcId();
+        return new ZoneRow(
+                draft.namespace().name(),
+                arn,
+                "Created by AWS Cloud Map namespace with ARN " + arn,
+                vpcId == null ? List.of() : List.of(new ZoneRow.Vpc(region, vpcId)),
+                arn);
+    }
 
-/** Deletes a namespace that has no services. */
-static Reply delete(Tx tx, String id) {
-  Resource<NamespaceRow> row = CloudMapState.NAMESPACES.find(tx, id);
-  Reply reply = CloudMapState.NAMESPACES.delete(tx, id);
-  DnsProperties dns = row == null ? null : row.model().namespace().properties().dnsProperties();
-  return dns == null || reply instanceof Reply.Rejection ? reply : Route53State.ZONES.delete(tx, dns.hostedZoneId());
-}
+    /** Deletes a namespace that has no services. */
+    static Reply delete(Tx tx, String id) {
+        Resource<NamespaceRow> row = CloudMapState.NAMESPACES.find(tx, id);
+        Reply reply = CloudMapState.NAMESPACES.delete(tx, id);
+        DnsProperties dns =
+                row == null ? null : row.model().namespace().properties().dnsProperties();
+        return dns == null || reply instanceof Reply.Rejection
+                ? reply
+                : Route53State.ZONES.delete(tx, dns.hostedZoneId());
+    }
 
     private static boolean isDuplicate(View view, NamespaceRow draft) {
         return CloudMapState.NAMESPACES

@@ -6,8 +6,8 @@ import io.gantry.control.kernel.state.Schema;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.servicediscovery.model.Instance;
-import software.amazon.awssdk.services.servicediscovery.model.Operation;
 import software.amazon.awssdk.services.servicediscovery.model.Namespace;
+import software.amazon.awssdk.services.servicediscovery.model.Operation;
 import software.amazon.awssdk.services.servicediscovery.model.Service;
 
 /** Declares the state of Cloud Map. A row's id is the resource's id, not its ARN. */
@@ -27,16 +27,19 @@ public final class CloudMapState {
     /** A service, with its service attributes. It refers to its namespace. */
     public record ServiceRow(Service service, Map<String, String> attributes) {}
 
-/**
- * An instance. It refers to its service.
- *
- * @param healthy always true unless the service has a custom health check
- * @param taskId the ECS task that it stands for; null if it was registered through the API
- */
-public record InstanceRow(String serviceId, Instance instance, boolean healthy, @Nullable String taskId) {
-  /** The id of the row, as an instance's id is unique only in its service. */
-  public static String key(String serviceId, String instanceId) { return serviceId + '/' + instanceId; }
-}
+    /**
+     * An instance. It refers to its service.
+     *
+     * @param healthy always true unless the service has a custom health check
+     * @param taskId the ECS task that it stands for; null if it was registered through the API
+     */
+    public record InstanceRow(
+            String serviceId, Instance instance, boolean healthy, @Nullable String taskId) {
+        /** The id of the row, as an instance's id is unique only in its service. */
+        public static String key(String serviceId, String instanceId) {
+            return serviceId + '/' + instanceId;
+        }
+    }
 
     public static final ResourceType<NamespaceRow> NAMESPACES =
             ResourceType.of(
@@ -84,17 +87,36 @@ public record InstanceRow(String serviceId, Instance instance, boolean healthy, 
                     .quota(10_000, "ResourceLimitExceeded")
                     .build();
 
-public static final ResourceType<InstanceRow> INSTANCES = ResourceType.of("servicediscovery.instances", InstanceRow.class,
- key -> new Rejected("InstanceNotFound", "Instance %s was not found.".formatted(key)))
- .uniqueName(InstanceRow::taskId).quota(1_000_000, "ResourceLimitExceeded").build();
+    public static final ResourceType<InstanceRow> INSTANCES =
+            ResourceType.of(
+                            "servicediscovery.instances",
+                            InstanceRow.class,
+                            key ->
+                                    new Rejected(
+                                            "InstanceNotFound",
+                                            "Instance %s was not found.".formatted(key)))
+                    .uniqueName(InstanceRow::taskId)
+                    .quota(1_000_000, "ResourceLimitExceeded")
+                    .build();
 
-public static final ResourceType<Operation> OPERATIONS = ResourceType.of("servicediscovery.operations", Operation.class,
- id -> new Rejected("OperationNotFound", "Operation %s was not found.".formatted(id))).quota(100_000, "RequestLimitExceeded").build();
+    public static final ResourceType<Operation> OPERATIONS =
+            ResourceType.of(
+                            "servicediscovery.operations",
+                            Operation.class,
+                            id ->
+                                    new Rejected(
+                                            "OperationNotFound",
+                                            "Operation %s was not found.".formatted(id)))
+                    .quota(100_000, "RequestLimitExceeded")
+                    .build();
 
     private CloudMapState() {}
 
     public static void declare(Schema.Builder schema) {
         NAMESPACES.declare(schema);
-        SERVICES.declare(schema); INSTANCES.declare(schema); OPERATIONS.declare(schema); CloudMapCommands.declare(schema);
+        SERVICES.declare(schema);
+        INSTANCES.declare(schema);
+        OPERATIONS.declare(schema);
+        CloudMapCommands.declare(schema);
     }
 }

@@ -292,7 +292,9 @@ class ServicesTest {
     @Test
     void whatIsNotActedOnIsRefusedByName() {
 
-        refused("'serviceRegistries'", r -> r.serviceRegistries(s -> s.registryArn("x")));
+        refused(
+                "The Cloud Map service does not exist",
+                r -> r.serviceRegistries(s -> s.registryArn("x")));
         refused(
                 "'serviceConnectConfiguration'",
                 r -> r.serviceConnectConfiguration(s -> s.enabled(true)));
@@ -314,7 +316,7 @@ class ServicesTest {
                 r -> r.placementConstraints(p -> p.type("memberOf").expression("x")));
         assertThatThrownBy(() -> update(r -> r.serviceRegistries(s -> s.registryArn("x"))))
                 .isInstanceOf(InvalidParameterException.class)
-                .hasMessageContaining("'serviceRegistries'");
+                .hasMessageContaining("The Cloud Map service does not exist");
     }
 
     @Test

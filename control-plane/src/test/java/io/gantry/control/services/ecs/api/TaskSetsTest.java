@@ -296,7 +296,7 @@ class TaskSetsTest {
                 "'loadBalancers.loadBalancerName'",
                 () -> create(r -> r.loadBalancers(l -> l.loadBalancerName("x"))));
         invalid(
-                "'serviceRegistries'",
+                "The Cloud Map service does not exist",
                 () -> create(r -> r.serviceRegistries(s -> s.registryArn("x"))));
         invalid(
                 "Network Configuration is not valid",

@@ -183,6 +183,7 @@ final class ExternalRules {
                 .platformFamily(null)
                 .networkConfiguration((NetworkConfiguration) null)
                 .loadBalancers(LoadBalancerRules.stored(List.of()))
+                .serviceRegistries(RegistryRules.stored(List.of()))
                 .deploymentConfiguration(
                         d ->
                                 d.maximumPercent(configuration.maximumPercent())

@@ -33,6 +33,7 @@ final class ServiceRules {
                     "launchType",
                     "networkConfiguration",
                     "loadBalancers",
+                    "serviceRegistries",
                     "capacityProviderStrategy",
                     "platformVersion",
                     "deploymentConfiguration",
@@ -52,6 +53,7 @@ final class ServiceRules {
                     "service",
                     "networkConfiguration",
                     "loadBalancers",
+                    "serviceRegistries",
                     "capacityProviderStrategy",
                     "platformVersion",
                     "desiredCount",
@@ -154,6 +156,7 @@ final class ServiceRules {
                 .placementConstraints(List.copyOf(request.placementConstraints()))
                 .placementStrategy(List.copyOf(request.placementStrategy()))
                 .loadBalancers(LoadBalancerRules.stored(request.loadBalancers()))
+                .serviceRegistries(RegistryRules.stored(request.serviceRegistries()))
                 .healthCheckGracePeriodSeconds(request.healthCheckGracePeriodSeconds())
                 .schedulingStrategy(
                         DaemonRules.isDaemon(request)
@@ -183,6 +186,9 @@ final class ServiceRules {
                                         request.deploymentConfiguration()));
         if (request.hasLoadBalancers()) {
             builder.loadBalancers(LoadBalancerRules.stored(request.loadBalancers()));
+        }
+        if (request.hasServiceRegistries()) {
+            builder.serviceRegistries(RegistryRules.stored(request.serviceRegistries()));
         }
         if (request.hasPlacementConstraints()) {
             builder.placementConstraints(request.placementConstraints());

@@ -41,7 +41,7 @@ final class ServiceView {
                         .serviceName(service.key().name())
                         .clusterArn(names.cluster(service.key().cluster()))
                         .loadBalancers(new ArrayList<>(service.spec().loadBalancers()))
-                        .serviceRegistries(List.of())
+                        .serviceRegistries(new ArrayList<>(service.spec().serviceRegistries()))
                         // Only if this is told, Terraform (provider 6) follows deployments.
                         .deploymentController(
                                 service.external() ? service.spec().deploymentController() : ECS)

@@ -25,6 +25,7 @@ final class TaskSetRules {
                     "launchType",
                     "networkConfiguration",
                     "loadBalancers",
+                    "serviceRegistries",
                     "capacityProviderStrategy",
                     "platformVersion",
                     "scale",

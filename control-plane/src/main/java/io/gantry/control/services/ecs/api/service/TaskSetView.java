@@ -33,7 +33,7 @@ final class TaskSetView {
                 .updatedAt(Views.time(deployment.updatedAtMillis()))
                 .platformVersion(Platform.of(launchType(set), set.spec().platformVersion()))
                 .loadBalancers(new ArrayList<>(set.spec().loadBalancers()))
-                .serviceRegistries(List.of())
+                .serviceRegistries(new ArrayList<>(set.spec().serviceRegistries()))
                 .stabilityStatus(
                         set.steady() ? StabilityStatus.STEADY_STATE : StabilityStatus.STABILIZING)
                 .stabilityStatusAt(Views.time(set.stabilityAtMillis()))

@@ -107,9 +107,11 @@ public final class TaskSets {
                                         row.definition(),
                                         capacity.choice()))
                         .loadBalancers(LoadBalancerRules.stored(request.loadBalancers()))
+                        .serviceRegistries(RegistryRules.stored(request.serviceRegistries()))
                         .scale(TaskSetRules.scale(request.scale()))
                         .build();
         LoadBalancerRules.validate(state, spec, row.definition());
+        RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
         return new ServiceCommand.CreateTaskSet(
                 key,
                 number,

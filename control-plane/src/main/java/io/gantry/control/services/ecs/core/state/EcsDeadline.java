@@ -39,7 +39,9 @@ public enum EcsDeadline implements Deadline.Kind {
     /** The time to empty a container instance, by its id, is over. */
     END_DRAIN,
     /** More tasks of a container instance, by its id, may be moved. */
-    LOOK_AT_DRAIN;
+    LOOK_AT_DRAIN,
+    /** A task, by its id, left Cloud Map long enough ago to be stopped. */
+    END_DEREGISTRATION;
 
     @Override
     @SuppressWarnings("EnumOrdinal") // Feature level 1 sorts by it.

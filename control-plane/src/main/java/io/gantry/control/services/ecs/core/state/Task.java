@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.NetworkBinding;
 import software.amazon.awssdk.services.ecs.model.Tag;
@@ -251,6 +252,17 @@ public record Task(
 
     public Task withTargets(@Nullable TaskTargets next) {
         return Objects.equals(next, targets()) ? this : with(progress.withTargets(next));
+    }
+
+    /** The host ports to which a container's port is bound. */
+    public Stream<NetworkBinding> bindings(String containerName, int containerPort) {
+        return containers().stream()
+                .filter(container -> container.name().equals(containerName))
+                .flatMap(container -> container.bindings().stream())
+                .filter(
+                        binding ->
+                                Objects.equals(binding.containerPort(), containerPort)
+                                        && binding.hostPort() != null);
     }
 
     /** Health of the whole, as ECS defines it from the essential containers; never UNCHECKED. */

@@ -55,6 +55,8 @@ final class DeadlineEdits {
             case FORGET_DAEMON_DEPLOYMENT ->
                     edit.managed().forget(ManagedDeployment.Key.parse(subject));
 
+            case END_DEREGISTRATION ->
+                    new RegistryEdits(edit).endDeregistration(TaskId.parse(subject));
             case END_PROTECTION -> edit.protections().end(TaskId.parse(subject));
         }
     }

@@ -217,11 +217,7 @@ final class TargetEdits {
         }
         var group = ElbState.GROUPS.find(edit.tx, balancer.targetGroupArn());
         boolean udp = group != null && "UDP".equals(group.model().group().protocolAsString());
-        return task.containers().stream()
-                .filter(container -> container.name().equals(balancer.containerName()))
-                .flatMap(container -> container.bindings().stream())
-                .filter(binding -> balancer.containerPort().equals(binding.containerPort()))
-                .filter(binding -> binding.hostPort() != null)
+        return task.bindings(balancer.containerName(), balancer.containerPort())
                 .min(
                         Comparator.comparing(
                                 binding -> "udp".equals(binding.protocolAsString()) != udp))

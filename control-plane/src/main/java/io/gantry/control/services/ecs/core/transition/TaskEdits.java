@@ -308,7 +308,8 @@ final class TaskEdits {
     private void replace(Task before, Task after) {
         boolean stops = before.alive() && !after.alive();
         Task next = stops ? edit.protections().ended(after) : after;
-        store(before, edit.targets().reconcile(next).counted(), edit.worker(after.worker()));
+        next = new RegistryEdits(edit).reconcile(before, edit.targets().reconcile(next));
+        store(before, next.counted(), edit.worker(after.worker()));
         if (stops) {
             removeFromOwners(before);
             addToOwners(after);
