@@ -250,7 +250,7 @@ public final class EcsApi {
         reads(
                 ListServicesRequest.class,
                 (quorum, request) -> new Services(context, quorum).list(request));
-        reads(ListServicesByNamespaceRequest.class, (_, request) -> Namespaces.services(request));
+        reads(ListServicesByNamespaceRequest.class, Namespaces::services);
     }
 
     private void serveExpressServices() {

@@ -106,13 +106,7 @@ class ClusterSettingsTest {
                 ClusterConfiguration.builder()
                         .managedStorageConfiguration(m -> m.kmsKeyId("key"))
                         .build());
-        assertInvalid(
-                "serviceConnectDefaults",
-                () ->
-                        ecs.updateCluster(
-                                r ->
-                                        r.cluster("demo")
-                                                .serviceConnectDefaults(s -> s.namespace("ns"))));
+
         ecs.updateCluster(r -> r.cluster("demo").serviceConnectDefaults(s -> s.namespace("")));
     }
 

@@ -158,9 +158,7 @@ class ClustersTest {
 
     @Test
     void whatIsNotSupportedIsNamed() {
-        assertInvalid(
-                "serviceConnectDefaults",
-                () -> ecs.createCluster(r -> r.serviceConnectDefaults(s -> s.namespace("ns"))));
+
         assertInvalid("letters, numbers", () -> ecs.createCluster(r -> r.clusterName("a b")));
         assertInvalid(
                 "reserved", () -> ecs.createCluster(r -> r.tags(tag("AWS:cloudformation", "x"))));

@@ -295,9 +295,7 @@ class ServicesTest {
         refused(
                 "The Cloud Map service does not exist",
                 r -> r.serviceRegistries(s -> s.registryArn("x")));
-        refused(
-                "'serviceConnectConfiguration'",
-                r -> r.serviceConnectConfiguration(s -> s.enabled(true)));
+        refused("Namespace is missing", r -> r.serviceConnectConfiguration(s -> s.enabled(true)));
         refused(
                 "Network Configuration is not valid",
                 r -> r.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets("s"))));

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ClusterConfiguration;
-import software.amazon.awssdk.services.ecs.model.ClusterServiceConnectDefaultsRequest;
 import software.amazon.awssdk.services.ecs.model.ClusterSetting;
 import software.amazon.awssdk.services.ecs.model.ExecuteCommandConfiguration;
 
@@ -74,12 +73,5 @@ final class ClusterRules {
         }
         Members.refuseAllBut(Set.of("logging"), execute, path, ApiErrors::invalid);
         return given;
-    }
-
-    /** There is no Service Connect yet; an empty namespace asks for none. */
-    static void checkDefaults(@Nullable ClusterServiceConnectDefaultsRequest given) {
-        if (given != null && given.namespace() != null && !given.namespace().isEmpty()) {
-            throw Members.unsupported("serviceConnectDefaults", ApiErrors::invalid);
-        }
     }
 }

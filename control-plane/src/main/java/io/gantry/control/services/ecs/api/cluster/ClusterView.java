@@ -51,6 +51,7 @@ final class ClusterView {
                 .settings(include.contains(ClusterField.SETTINGS) ? spec.settings() : List.of())
                 .configuration(
                         include.contains(ClusterField.CONFIGURATIONS) ? spec.configuration() : null)
+                .serviceConnectDefaults(spec.serviceConnectDefaults())
                 .capacityProviders(spec.capacityProviders())
                 .defaultCapacityProviderStrategy(spec.defaultCapacityProviderStrategy())
                 // Nothing has to be set up for a provider, so this is never in progress.

@@ -43,7 +43,6 @@ public final class Clusters {
     }
 
     public CreateClusterResponse create(CreateClusterRequest request) {
-        ClusterRules.checkDefaults(request.serviceConnectDefaults());
         EcsArns names = EcsArns.of(quorum.state());
         String name = new Refs(names).clusterName(request.clusterName());
         if (!Refs.NAME.matcher(name).matches()) {
@@ -55,6 +54,9 @@ public final class Clusters {
                         software.amazon.awssdk.services.ecs.model.Cluster.builder()
                                 .clusterName(name)
                                 .settings(settings(names, request))
+                                .serviceConnectDefaults(
+                                        Namespaces.defaults(
+                                                quorum, request.serviceConnectDefaults()))
                                 .configuration(ClusterRules.configuration(request.configuration()))
                                 .capacityProviders(
                                         CapacityProviders.checked(request.capacityProviders()))
@@ -84,9 +86,11 @@ public final class Clusters {
     }
 
     public UpdateClusterResponse update(UpdateClusterRequest request) {
-        ClusterRules.checkDefaults(request.serviceConnectDefaults());
+
         var change =
                 software.amazon.awssdk.services.ecs.model.Cluster.builder()
+                        .serviceConnectDefaults(
+                                Namespaces.defaults(quorum, request.serviceConnectDefaults()))
                         .configuration(ClusterRules.configuration(request.configuration()));
         if (!request.settings().isEmpty()) {
             change.settings(ClusterRules.settings(request.settings()));

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.api.service;
 
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.Members;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectSpec;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -167,6 +168,10 @@ final class ExternalRules {
             }
         }
         if (!external) {
+            if (ServiceConnectSpec.enabled(before) != null) {
+                throw ApiErrors.invalid(
+                        "Disable Service Connect before changing the deployment controller.");
+            }
             refuseOfEcs(before.deploymentConfiguration());
         }
     }

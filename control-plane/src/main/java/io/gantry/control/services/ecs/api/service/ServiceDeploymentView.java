@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.api.service;
 
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.Views;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectSpec;
 import io.gantry.control.services.ecs.core.rollout.Breaker;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
@@ -194,6 +195,7 @@ final class ServiceDeploymentView {
     software.amazon.awssdk.services.ecs.model.ServiceRevision of(ServiceRevision row) {
         ServiceKey service = row.key().service();
         var spec = row.spec();
+        ServiceConnectSpec connect = ServiceConnectSpec.of(spec);
         var builder =
                 software.amazon.awssdk.services.ecs.model.ServiceRevision.builder()
                         .serviceRevisionArn(names.serviceRevision(service, row.key().number()))
@@ -205,6 +207,8 @@ final class ServiceDeploymentView {
                         .networkConfiguration(spec.networkConfiguration())
                         .loadBalancers(spec.loadBalancers())
                         .serviceRegistries(spec.serviceRegistries())
+                        .serviceConnectConfiguration(
+                                connect == null ? null : connect.configuration())
                         .containerImages(images(row))
                         .guardDutyEnabled(false)
                         .createdAt(Views.time(row.createdAtMillis()));

@@ -3,6 +3,8 @@ package io.gantry.control.services.ecs.api.service;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.core.capacity.Platform;
+import io.gantry.control.services.ecs.core.connect.DiscoveryServices;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectSpec;
 import io.gantry.control.services.ecs.core.reconcile.Launches;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
@@ -27,8 +29,10 @@ final class ServiceView {
 
     private final EcsArns names;
     private final Releases releases;
+    private final ClusterState state;
 
     ServiceView(ClusterState state) {
+        this.state = state;
         this.releases = state.releases();
         this.names = EcsArns.of(state);
     }
@@ -115,6 +119,7 @@ final class ServiceView {
         var shown = new ArrayList<software.amazon.awssdk.services.ecs.model.Deployment>();
         for (Deployment deployment : service.deployments()) {
             var spec = spec(service, deployment);
+            ServiceConnectSpec connect = ServiceConnectSpec.of(spec);
             shown.add(
                     software.amazon.awssdk.services.ecs.model.Deployment.builder()
                             .id(deployment.id())
@@ -132,6 +137,12 @@ final class ServiceView {
                             .platformVersion(
                                     Platform.of(Launches.launchType(spec), spec.platformVersion()))
                             .platformFamily(spec.platformFamily())
+                            .serviceConnectConfiguration(
+                                    connect == null ? null : connect.configuration())
+                            .serviceConnectResources(
+                                    connect == null
+                                            ? null
+                                            : DiscoveryServices.resources(state.state(), connect))
                             .rolloutState(deployment.rollout().name())
                             .rolloutStateReason(deployment.rolloutReason())
                             .build());

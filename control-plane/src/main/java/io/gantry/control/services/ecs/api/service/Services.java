@@ -88,10 +88,15 @@ public final class Services {
         var spec =
                 row == null
                         ? ExternalRules.bare(ServiceRules.spec(request, null, names.root()))
-                        : spec(state, request, cluster, row);
+                        : ServiceConnectRules.configured(
+                                state,
+                                cluster,
+                                spec(state, request, cluster, row),
+                                request.serviceConnectConfiguration());
         CodeDeployRules.validate(spec, state.level());
         if (row != null) {
             LoadBalancerRules.validate(state, spec, row.definition());
+            ServiceConnectRules.validate(spec, row.definition());
             RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
         }
         DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
@@ -160,8 +165,8 @@ public final class Services {
     private ServiceCommand.UpdateService update(ClusterState state, UpdateServiceRequest request) {
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);
-        String cluster = refs.cluster(state, request.cluster()).name();
-        ServiceKey key = refs.service(cluster, request.service());
+        Cluster cluster = refs.cluster(state, request.cluster());
+        ServiceKey key = refs.service(cluster.name(), request.service());
         Service service = active(state, key);
         if (request.deploymentController() == null
                 ? service.codeDeploy()
@@ -197,6 +202,9 @@ public final class Services {
                                         .networkConfiguration(network)
                                         .build()),
                         request.availabilityZoneRebalancing());
+        spec =
+                ServiceConnectRules.configured(
+                        state, cluster, spec, request.serviceConnectConfiguration());
         DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
         boolean deploys =
                 service.external()
@@ -206,6 +214,7 @@ public final class Services {
         // A service whose target group is gone can still be scaled in.
         if (row != null && (deploys || request.deploymentConfiguration() != null)) {
             LoadBalancerRules.validate(state, spec, row.definition());
+            ServiceConnectRules.validate(spec, row.definition());
             RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
         }
         return new ServiceCommand.UpdateService(

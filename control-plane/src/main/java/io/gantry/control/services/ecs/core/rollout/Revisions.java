@@ -22,6 +22,8 @@ public final class Revisions {
                 Service::networkConfiguration,
                 Service::platformVersion,
                 Service::loadBalancers,
+                // Holds the Service Connect configuration.
+                Service::deployments,
                 Service::serviceRegistries);
     }
 
@@ -39,6 +41,7 @@ public final class Revisions {
                 .platformVersion(then.platformVersion())
                 .platformFamily(then.platformFamily())
                 .loadBalancers(then.loadBalancers())
+                .deployments(then.deployments())
                 .serviceRegistries(then.serviceRegistries())
                 .build();
     }

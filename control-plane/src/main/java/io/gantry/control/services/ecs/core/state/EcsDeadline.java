@@ -41,7 +41,9 @@ public enum EcsDeadline implements Deadline.Kind {
     /** More tasks of a container instance, by its id, may be moved. */
     LOOK_AT_DRAIN,
     /** A task, by its id, left Cloud Map long enough ago to be stopped. */
-    END_DEREGISTRATION;
+    END_DEREGISTRATION,
+    /** A task, by its id, has had the time to finish its Service Connect requests. */
+    END_SERVICE_CONNECT_DRAIN;
 
     @Override
     @SuppressWarnings("EnumOrdinal") // Feature level 1 sorts by it.

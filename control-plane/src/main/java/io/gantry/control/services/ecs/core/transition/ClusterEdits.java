@@ -6,8 +6,11 @@ import io.gantry.control.kernel.state.Reply.Refused;
 import io.gantry.control.services.ecs.core.command.ClusterCommand.CreateCluster;
 import io.gantry.control.services.ecs.core.command.ClusterCommand.DeleteCluster;
 import io.gantry.control.services.ecs.core.command.ClusterCommand.UpdateCluster;
+import io.gantry.control.services.ecs.core.connect.DiscoveryServices;
 import io.gantry.control.services.ecs.core.state.Cluster;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.ClusterServiceConnectDefaults;
 
 /** Changes to clusters. */
 final class ClusterEdits {
@@ -27,7 +30,8 @@ final class ClusterEdits {
             if (wrong != null) {
                 return wrong;
             }
-            edit.clusterRows().put(name, Cluster.created(name, create.spec()));
+            return put(
+                    Cluster.created(name, create.spec()), create.spec().serviceConnectDefaults());
         }
         return Transaction.done();
     }
@@ -44,8 +48,29 @@ final class ClusterEdits {
         if (update.change().configuration() != null) {
             next.configuration(update.change().configuration());
         }
-        edit.clusterRows().put(cluster.name(), cluster.with(next.build()));
-        return Transaction.done();
+        return put(cluster.with(next.build()), update.change().serviceConnectDefaults());
+    }
+
+    /** Stores a cluster with the ARN of its default namespace, if a request names one. */
+    private Reply put(Cluster cluster, @Nullable ClusterServiceConnectDefaults defaults) {
+        if (defaults == null) {
+            edit.clusterRows().put(cluster.name(), cluster);
+            return Transaction.done();
+        }
+        ClusterServiceConnectDefaults resolved = null;
+        if (!defaults.namespace().isEmpty()) {
+            String arn = DiscoveryServices.provideNamespace(edit.tx, defaults.namespace());
+            if (arn == null) {
+                return Transaction.refused(
+                        Cause.INVALID_PARAMETER,
+                        "The namespace %s does not exist and cannot be created; check the quota of Cloud Map namespaces."
+                                .formatted(defaults.namespace()));
+            }
+            resolved = ClusterServiceConnectDefaults.builder().namespace(arn).build();
+        }
+        return put(
+                cluster.with(cluster.spec().toBuilder().serviceConnectDefaults(resolved).build()),
+                null);
     }
 
     /** The guards and their order are those of ECS. */

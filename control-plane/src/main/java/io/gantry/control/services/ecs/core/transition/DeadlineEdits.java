@@ -57,6 +57,7 @@ final class DeadlineEdits {
 
             case END_DEREGISTRATION ->
                     new RegistryEdits(edit).endDeregistration(TaskId.parse(subject));
+            case END_SERVICE_CONNECT_DRAIN -> edit.targets().refresh(TaskId.parse(subject));
             case END_PROTECTION -> edit.protections().end(TaskId.parse(subject));
         }
     }

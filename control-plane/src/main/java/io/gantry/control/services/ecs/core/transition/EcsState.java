@@ -12,6 +12,7 @@ import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.RecordLauncher;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.ServiceLauncher;
@@ -23,6 +24,7 @@ public final class EcsState {
 
     public static void declare(Schema.Builder schema) {
         EcsTables.declare(schema);
+        schema.tables(ServiceConnectMember.TABLE);
         schema.tables(ServiceLauncher.TABLE)
                 .command("ecs.recordLauncher", 2, RecordLauncher.class, RecordLauncher::apply);
         WorkerKeyEdits.declare(schema);

@@ -80,6 +80,11 @@ final class ServiceEdits {
         if (wrong == null) {
             wrong = edit.capacity().refusal(create.service().cluster(), create.spec());
         }
+        if (wrong == null) {
+            wrong =
+                    new ServiceConnectEdits(edit)
+                            .validate(create.service(), create.spec(), create.taskDefinition());
+        }
         if (wrong != null) {
             return wrong;
         }
@@ -174,6 +179,9 @@ final class ServiceEdits {
         boolean kept = !known.external() && known.primary().taskDefinition().equals(wanted);
         if (wrong == null && !kept) {
             wrong = inactive(wanted);
+        }
+        if (wrong == null && update.deployment() != 0) {
+            wrong = new ServiceConnectEdits(edit).validate(known.key(), update.spec(), wanted);
         }
         return wrong != null
                 ? wrong
@@ -354,6 +362,7 @@ final class ServiceEdits {
             edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_SERVICE, key);
         }
         edit.serviceRows().put(key, settled);
+        new ServiceConnectEdits(edit).reconcile(settled, () -> tasks(service));
     }
 
     private static boolean isIdle(Service service) {

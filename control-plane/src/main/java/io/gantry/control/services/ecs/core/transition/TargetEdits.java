@@ -67,7 +67,8 @@ final class TargetEdits {
         }
     }
 
-    private boolean refresh(TaskId id) {
+    /** Reconciles a task again; returns whether the state of its targets has changed. */
+    boolean refresh(TaskId id) {
         Task before = edit.taskRows().get(id);
         if (before == null || Objects.equals(before.targets(), reconcile(before).targets())) {
             return false;
@@ -106,7 +107,7 @@ final class TargetEdits {
     }
 
     private Task drain(Task task) {
-        boolean draining = false;
+        boolean draining = new ServiceConnectEdits(edit).drains(task);
         for (TargetRow target : rows(task)) {
             boolean used = !ElbState.balancersOf(edit.tx, target.groupArn()).isEmpty();
             if (target.health() != TargetRow.Health.DRAINING) {

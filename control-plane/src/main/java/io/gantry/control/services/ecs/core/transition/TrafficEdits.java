@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.check.Check;
 import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectSpec;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
@@ -48,10 +49,11 @@ final class TrafficEdits {
         return set == null ? List.of() : set.spec().loadBalancers();
     }
 
-    /** Whether listener rules follow the stages of a deployment. */
+    /** Whether listener rules or Service Connect follow the stages of a deployment. */
     boolean shifts(ServiceDeployment row) {
         ServiceRevision revision = revision(row.key().service(), row.target());
-        return revision != null && revision.targetGroups() != null;
+        return revision != null
+                && (revision.targetGroups() != null || ServiceConnectSpec.serves(revision.spec()));
     }
 
     private @Nullable ServiceRevision revision(ServiceKey service, long number) {

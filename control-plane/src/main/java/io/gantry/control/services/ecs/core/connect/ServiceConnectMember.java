@@ -1,0 +1,91 @@
+package io.gantry.control.services.ecs.core.connect;
+
+import io.gantry.common.model.TaskId;
+import io.gantry.common.traffic.ServiceConnectNamespace.Alias;
+import io.gantry.common.traffic.ServiceConnectNamespace.Settings;
+import io.gantry.control.kernel.state.Table;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service's part in Service Connect, derived from its deployments and tasks in each command that
+ * changes them. Workers' endpoints depend on no other table.
+ *
+ * @param revisions its deployments that use Service Connect, newest first
+ * @param discoveryServices the ids of the Cloud Map services that were created for it
+ */
+public record ServiceConnectMember(
+        ServiceKey service, List<Revision> revisions, List<String> discoveryServices) {
+    public static final Table<ServiceKey, ServiceConnectMember> TABLE =
+            Table.of(
+                    "ecs.serviceConnectMembers",
+                    ServiceConnectMember.class,
+                    ServiceConnectMember::service);
+
+    /** How long the proxies get to learn that a task is leaving. */
+    private static final int PROPAGATION_SECONDS = 2;
+
+    private static final int MAX_DRAIN_SECONDS = 300;
+
+    /**
+     * A named port of a task definition.
+     *
+     * @param alias null if clients cannot call it by name
+     * @param ingressPort where the tasks are called
+     */
+    public record Port(
+            @Nullable Alias alias, Settings settings, int containerPort, int ingressPort) {}
+
+    /** Shares of the traffic, in tenths of a percent. */
+    public record Weights(int production, int test) {
+        public static final Weights NONE = new Weights(0, 0);
+    }
+
+    /** A task that has not stopped; it is ready if it gets new requests. */
+    public record Instance(TaskId task, String vpcId, String address, boolean ready) {}
+
+    /**
+     * A deployment of the service.
+     *
+     * @param weights null if the tasks of all revisions share the traffic equally
+     */
+    public record Revision(
+            long number,
+            String namespaceId,
+            List<Port> ports,
+            @Nullable Weights weights,
+            List<Instance> instances) {
+
+        /** How long a task keeps running after it has left the endpoints; 0 if it is in none. */
+        public long drainMillis() {
+            return ports.stream()
+                    .filter(port -> port.alias() != null)
+                    .mapToInt(port -> port.settings().requestSeconds())
+                    .map(
+                            seconds ->
+                                    seconds == 0
+                                            ? ServiceConnectSpec.DEFAULT_REQUEST_SECONDS
+                                            : seconds)
+                    .mapToLong(
+                            seconds ->
+                                    1000L
+                                            * (PROPAGATION_SECONDS
+                                                    + Math.min(seconds, MAX_DRAIN_SECONDS)))
+                    .max()
+                    .orElse(0);
+        }
+    }
+
+    public @Nullable Revision revision(long number) {
+        return revisions.stream().filter(each -> each.number() == number).findFirst().orElse(null);
+    }
+
+    /** The ports of all its revisions in a namespace. */
+    public Stream<Port> portsIn(String namespaceId) {
+        return revisions.stream()
+                .filter(each -> each.namespaceId().equals(namespaceId))
+                .flatMap(each -> each.ports().stream());
+    }
+}

@@ -1,0 +1,161 @@
+package io.gantry.control.services.ecs.core.transition;
+
+import io.gantry.common.check.Check;
+import io.gantry.control.kernel.state.Reply.Cause;
+import io.gantry.control.kernel.state.Reply.Refused;
+import io.gantry.control.services.ec2.core.TaskInterface;
+import io.gantry.control.services.ec2.core.TaskInterfaces;
+import io.gantry.control.services.ecs.core.connect.DiscoveryServices;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Instance;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Port;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Revision;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Weights;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectSpec;
+import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
+import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.EcsDeadline;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.ServiceDeployment;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.ServiceRevision;
+import io.gantry.control.services.ecs.core.state.Staging;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a service's {@link ServiceConnectMember} consistent with its deployments and tasks. */
+final class ServiceConnectEdits {
+    private static final int ALL = 1_000;
+
+    private final Transaction edit;
+
+    ServiceConnectEdits(Transaction edit) {
+        this.edit = edit;
+    }
+
+    /** Rejects discovery names and aliases that are taken. */
+    @Nullable Refused validate(
+            ServiceKey service,
+            software.amazon.awssdk.services.ecs.model.Service spec,
+            @Nullable TaskDefinitionKey definition) {
+        ServiceConnectSpec connect = ServiceConnectSpec.enabled(spec);
+        String conflict =
+                connect == null || definition == null
+                        ? null
+                        : DiscoveryServices.conflict(
+                                edit.tx,
+                                service,
+                                connect.namespaceId(),
+                                ports(connect, definition));
+        return conflict == null ? null : Transaction.refused(Cause.INVALID_PARAMETER, conflict);
+    }
+
+    private List<Port> ports(ServiceConnectSpec connect, TaskDefinitionKey definition) {
+        TaskDefinitionRow row = edit.taskDefinitionRows().get(definition);
+        return row == null ? List.of() : connect.ports(row.definition());
+    }
+
+    /** Takes the service's tasks that have not stopped. */
+    void reconcile(Service service, Supplier<Stream<Task>> tasks) {
+        ServiceConnectMember before = edit.tx.get(ServiceConnectMember.TABLE, service.key());
+        if (before == null && ServiceConnectSpec.enabled(service.spec()) == null) {
+            return;
+        }
+        List<Revision> revisions =
+                service.deployments().stream()
+                        .flatMap(each -> Stream.ofNullable(revision(service, each, before, tasks)))
+                        .toList();
+        var after =
+                new ServiceConnectMember(
+                        service.key(),
+                        revisions,
+                        DiscoveryServices.reconcile(
+                                edit.tx,
+                                revisions,
+                                before == null ? List.of() : before.discoveryServices()));
+        if (revisions.isEmpty()) {
+            edit.tx.remove(ServiceConnectMember.TABLE, service.key());
+        } else if (!after.equals(before)) {
+            edit.tx.put(ServiceConnectMember.TABLE, after);
+        }
+    }
+
+    private @Nullable Revision revision(
+            Service service,
+            Deployment deployment,
+            @Nullable ServiceConnectMember before,
+            Supplier<Stream<Task>> tasks) {
+        long number = deployment.number();
+        ServiceRevision row =
+                edit.revisionRows().get(new ServiceRevision.Key(service.key(), number));
+        ServiceConnectSpec connect = row == null ? null : ServiceConnectSpec.enabled(row.spec());
+        if (connect == null) {
+            return null;
+        }
+        Revision known = before == null ? null : before.revision(number);
+        List<Port> ports =
+                known == null ? ports(connect, deployment.taskDefinition()) : known.ports();
+        return new Revision(
+                number,
+                connect.namespaceId(),
+                ports,
+                weights(service, number, known),
+                ports.isEmpty()
+                        ? List.of()
+                        : tasks.get()
+                                .filter(task -> task.deployment() == number)
+                                .flatMap(this::instance)
+                                .toList());
+    }
+
+    private Stream<Instance> instance(Task task) {
+        boolean ready =
+                task.wanted()
+                        && task.last() == Task.Status.RUNNING
+                        && task.passing()
+                        && !task.lost()
+                        && !TaskHealth.hasExited(task);
+        TaskInterface eni = TaskInterfaces.of(edit.tx, task.id().toString());
+        return eni == null
+                ? Stream.of()
+                : Stream.of(new Instance(task.id(), eni.vpcId(), eni.privateIp(), ready));
+    }
+
+    private @Nullable Weights weights(Service service, long number, @Nullable Revision known) {
+        ServiceDeployment row = edit.services().releases().ongoing(service);
+        if (row == null) {
+            // A deployment that was stopped leaves the traffic as it is.
+            return service.course().staged() && known != null ? known.weights() : null;
+        }
+        Staging staging = row.staging();
+        if (staging == null || staging.blue() == 0) {
+            return null;
+        }
+        int production = (int) Math.round(staging.production() * 10);
+        int test = (int) Math.round(staging.test() * 10);
+        if (number == row.target()) {
+            return new Weights(production, test);
+        }
+        return number == staging.blue() ? new Weights(ALL - production, ALL - test) : Weights.NONE;
+    }
+
+    /** Whether a task that should stop must still finish requests; schedules the end of that. */
+    boolean drains(Task task) {
+        ServiceKey key = Check.present(task.service(), task.id());
+        ServiceConnectMember member = edit.tx.get(ServiceConnectMember.TABLE, key);
+        Revision revision = member == null ? null : member.revision(task.deployment());
+        if (revision == null || task.last() != Task.Status.RUNNING || !edit.service(key).active()) {
+            return false;
+        }
+        long left = task.times().stoppingAt() + revision.drainMillis() - edit.nowMillis;
+        if (left > 0) {
+            edit.due(left, EcsDeadline.END_SERVICE_CONNECT_DRAIN, task.id());
+        }
+        return left > 0;
+    }
+}
