@@ -1,6 +1,7 @@
 package io.gantry.common.model;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,11 +11,46 @@ import org.jspecify.annotations.Nullable;
  * @param cidrs the VPC's address ranges; the first is the primary one
  * @param interfaces those of all tasks in the VPC, on any worker
  * @param groups the security groups of those interfaces
+ * @param balancers the load balancers that tasks do not reach through the host
  */
 public record VpcNetwork(
-        String id, int vni, List<String> cidrs, List<Interface> interfaces, List<Group> groups) {
+        String id,
+        int vni,
+        List<String> cidrs,
+        List<Interface> interfaces,
+        List<Group> groups,
+        List<Balancer> balancers) {
+    /** An older control plane sends no balancers. */
+    public VpcNetwork {
+        balancers = Objects.requireNonNullElse(balancers, List.of());
+    }
+
+    public VpcNetwork(
+            String id,
+            int vni,
+            List<String> cidrs,
+            List<Interface> interfaces,
+            List<Group> groups) {
+        this(id, vni, cidrs, interfaces, groups, List.of());
+    }
+
+    public VpcNetwork withBalancers(List<Balancer> changed) {
+        return new VpcNetwork(id, vni, cidrs, interfaces, groups, changed);
+    }
+
+    /**
+     * Where connections to the address of a load balancer go.
+     *
+     * @param nodes the owners of the interfaces that accept them; none if tasks cannot reach it
+     * @param open whether it has no security groups, and so admits all clients
+     */
+    public record Balancer(String address, List<String> nodes, boolean open) {}
+
     /** The attribute with a worker's VXLAN endpoint, {@code address:port}. */
     public static final String TUNNEL_ATTRIBUTE = "gantry.network.tunnel";
+
+    /** The attribute with the address of a worker that has no tunnel. */
+    public static final String ADDRESS_ATTRIBUTE = "gantry.network.address";
 
     /** The attribute with the CIDR from which a worker's tasks get public addresses. */
     public static final String PUBLIC_RANGE_ATTRIBUTE = "gantry.network.public-range";

@@ -72,9 +72,11 @@ final class Balancer {
         return host.call(vertx -> vertx.setTimer(Math.max(1, delayMillis), action));
     }
 
-    boolean admits(String protocol, String clientAddress, int listenerPort) {
+    /** The VPC's router has already applied the security groups to clients in the VPC. */
+    boolean admits(Network front, String protocol, String clientAddress, int listenerPort) {
         return timed.size() < MAX_CLIENTS
-                && environment.ingress().allows(protocol, clientAddress, listenerPort);
+                && (front.equals(vpc)
+                        || environment.ingress().allows(protocol, clientAddress, listenerPort));
     }
 
     void update(List<TargetGroupConfig> wanted) {

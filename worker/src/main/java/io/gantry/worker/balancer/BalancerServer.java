@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
@@ -48,7 +49,15 @@ public final class BalancerServer {
         boolean allows(String protocol, String clientAddress, int listenerPort);
     }
 
-    private record Binding(Protocol protocol, int port) {}
+    /** Where listeners accept connections. */
+    public enum Side {
+        /** On the environment's address and local ports. */
+        HOST,
+        /** In the balancer's network namespace, on the listeners' own ports. */
+        VPC
+    }
+
+    private record Binding(Side side, Protocol protocol, int port) {}
 
     private final Environment environment;
     private final ContextInternal context;
@@ -67,19 +76,30 @@ public final class BalancerServer {
      * listener cannot start, the future fails, the others serve, and the next call tries again.
      */
     public Future<Void> apply(BalancerConfig config) {
+        return apply(config, Set.of(Side.HOST));
+    }
+
+    /** As {@link #apply(BalancerConfig)}, with each listener on these sides. */
+    public Future<Void> apply(BalancerConfig config, Set<Side> sides) {
         return inOrder(
-                () -> closed ? Future.failedFuture("the balancer is closed") : reconcile(config));
+                () ->
+                        closed
+                                ? Future.failedFuture("the balancer is closed")
+                                : reconcile(config, sides));
     }
 
     /**
      * Stops accepting connections until the next {@link #apply}. Requests under way get the grace
      * period to finish; the future does not wait for them.
      */
-    public Future<Void> stopListening(Duration grace) {
+    public Future<Void> stopListening(Side side, Duration grace) {
         return inOrder(
                 () -> {
-                    frontends.values().forEach(frontend -> frontend.shutdown(grace));
-                    frontends.clear();
+                    for (Binding binding : List.copyOf(frontends.keySet())) {
+                        if (binding.side() == side) {
+                            Objects.requireNonNull(frontends.remove(binding)).shutdown(grace);
+                        }
+                    }
                     return Future.succeededFuture();
                 });
     }
@@ -119,7 +139,7 @@ public final class BalancerServer {
         return done.future();
     }
 
-    private Future<?> reconcile(BalancerConfig config) {
+    private Future<?> reconcile(BalancerConfig config, Set<Side> sides) {
         Balancer shared = balancer == null ? new Balancer(environment, context) : balancer;
         balancer = shared;
         shared.update(config.targetGroups());
@@ -130,7 +150,8 @@ public final class BalancerServer {
                     listener.protocol() == Protocol.TCP_UDP
                             ? List.of(Protocol.TCP, Protocol.UDP)
                             : List.of(listener.protocol())) {
-                wanted.put(new Binding(protocol, listener.port()), listener);
+                sides.forEach(
+                        side -> wanted.put(new Binding(side, protocol, listener.port()), listener));
             }
         }
         Future<?> unbound = unbindAllBut(wanted.keySet());
@@ -163,17 +184,22 @@ public final class BalancerServer {
             running.update(listener, attributes);
             return Future.succeededFuture();
         }
-        return shared.host.call(
+        boolean inHost = binding.side() == Side.HOST;
+        Network front = inHost ? shared.host : shared.vpc;
+        return front.call(
                 _ -> {
                     Frontend frontend =
                             switch (binding.protocol()) {
-                                case HTTP, HTTPS -> new HttpFrontend(shared, listener, attributes);
-                                case TCP, TLS, TCP_UDP -> new TcpFrontend(shared, listener);
-                                case UDP -> new UdpFrontend(shared, listener);
+                                case HTTP, HTTPS ->
+                                        new HttpFrontend(shared, front, listener, attributes);
+                                case TCP, TLS, TCP_UDP -> new TcpFrontend(shared, front, listener);
+                                case UDP -> new UdpFrontend(shared, front, listener);
                             };
                     return frontend.listen(
-                                    environment.bindAddress(),
-                                    environment.localPort().applyAsInt(binding.port()))
+                                    inHost ? environment.bindAddress() : "0.0.0.0",
+                                    inHost
+                                            ? environment.localPort().applyAsInt(binding.port())
+                                            : binding.port())
                             .onSuccess(_ -> frontends.put(binding, frontend))
                             .onFailure(_ -> frontend.close());
                 });

@@ -38,10 +38,12 @@ final class HttpFrontend implements Frontend {
     private final @Nullable ListenerTls tls;
     private final HttpServer server;
     private RuleMatcher rules;
+    private final Network front;
     private HttpSettings settings;
 
-    HttpFrontend(Balancer balancer, Listener listener, Attributes attributes) {
+    HttpFrontend(Balancer balancer, Network front, Listener listener, Attributes attributes) {
         this.balancer = balancer;
+        this.front = front;
         port = listener.port();
         rules = new RuleMatcher(listener.rules());
         settings = HttpSettings.of(attributes, new Attributes(listener.attributes()));
@@ -65,7 +67,7 @@ final class HttpFrontend implements Frontend {
         if (tls != null) {
             tls.install(options);
         }
-        server = balancer.environment.host().createHttpServer(options);
+        server = front.call(vertx -> vertx.createHttpServer(options));
     }
 
     private static List<String> alpn(Attributes attributes) {
@@ -110,7 +112,7 @@ final class HttpFrontend implements Frontend {
 
     private void accept(HttpConnection connection) {
         connection.exceptionHandler(Sockets::logFailure);
-        if (!balancer.admits("tcp", connection.remoteAddress().hostAddress(), port)) {
+        if (!balancer.admits(front, "tcp", connection.remoteAddress().hostAddress(), port)) {
             connection.close();
             return;
         }

@@ -21,12 +21,14 @@ final class TcpFrontend implements Frontend {
     private static final int MAX_ATTEMPTS = 3;
 
     private final Balancer balancer;
+    private final Network front;
     private final @Nullable ListenerTls tls;
     private final NetServer server;
     private Listener listener;
 
-    TcpFrontend(Balancer balancer, Listener listener) {
+    TcpFrontend(Balancer balancer, Network front, Listener listener) {
         this.balancer = balancer;
+        this.front = front;
         this.listener = listener;
         tls =
                 listener.protocol() == Protocol.TLS
@@ -36,7 +38,7 @@ final class TcpFrontend implements Frontend {
         if (tls != null) {
             tls.install(options);
         }
-        server = balancer.environment.host().createNetServer(options);
+        server = front.call(vertx -> vertx.createNetServer(options));
     }
 
     private static List<String> alpn(Listener listener) {
@@ -78,7 +80,8 @@ final class TcpFrontend implements Frontend {
         Forward forward = listener.rules().getLast().forward();
         TargetGroup group = forward == null ? null : balancer.group(forward, null);
         if (group == null
-                || !balancer.admits("tcp", client.remoteAddress().hostAddress(), listener.port())) {
+                || !balancer.admits(
+                        front, "tcp", client.remoteAddress().hostAddress(), listener.port())) {
             client.close();
             return;
         }

@@ -28,15 +28,17 @@ final class UdpFrontend implements Frontend {
     private static final int RECEIVE_BUFFER_BYTES = 128 * 1024;
 
     private final Balancer balancer;
+    private final Network front;
     private final DatagramSocket socket;
     private final Map<SocketAddress, Flow> flows = new HashMap<>();
     private Listener listener;
     private int queued;
 
-    UdpFrontend(Balancer balancer, Listener listener) {
+    UdpFrontend(Balancer balancer, Network front, Listener listener) {
         this.balancer = balancer;
+        this.front = front;
         this.listener = listener;
-        socket = open(balancer.host);
+        socket = open(front);
     }
 
     private static DatagramSocket open(Network network) {
@@ -80,7 +82,7 @@ final class UdpFrontend implements Frontend {
         Forward forward = listener.rules().getLast().forward();
         if (forward == null
                 || flows.size() >= MAX_FLOWS
-                || !balancer.admits("udp", client.hostAddress(), listener.port())) {
+                || !balancer.admits(front, "udp", client.hostAddress(), listener.port())) {
             return null;
         }
         TargetGroup group = balancer.group(forward, null);

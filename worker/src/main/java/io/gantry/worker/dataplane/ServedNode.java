@@ -5,16 +5,20 @@ import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.NodeReport;
 import io.gantry.common.traffic.TargetReport;
 import io.gantry.worker.balancer.BalancerServer;
+import io.gantry.worker.balancer.BalancerServer.Side;
 import io.gantry.worker.dataplane.SharedListeners.Published;
 import io.gantry.worker.network.BalancerFronts;
 import io.gantry.worker.network.WiredNode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.net.BindException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +39,9 @@ final class ServedNode implements AutoCloseable {
     /** How long a node may be behind the other one on its machine before it stops listening. */
     private static final Duration MAX_LAG = Duration.ofMillis(700);
 
-    private record Running(NetworkNamespace namespace, Vertx vertx, BalancerServer server) {}
+    /** If awsvpc is emulated, it has no namespace, and the Vert.x instance is the host's. */
+    private record Running(
+            @Nullable NetworkNamespace namespace, Vertx vertx, BalancerServer server) {}
 
     private final Vertx host;
     private final SharedListeners shared;
@@ -46,6 +52,7 @@ final class ServedNode implements AutoCloseable {
     private @Nullable Published described;
     private @Nullable BalancerConfig applied;
     private @Nullable String error;
+    private boolean stale;
     private boolean published;
     private long currentAtNanos = System.nanoTime() - MAX_LAG.toNanos();
     private long retryAtNanos = System.nanoTime();
@@ -62,7 +69,7 @@ final class ServedNode implements AutoCloseable {
 
     /** Whether it has listeners and serves them all. */
     boolean accepts() {
-        return error == null && applied != null && !applied.listeners().isEmpty();
+        return error == null && !stale && applied != null && !applied.listeners().isEmpty();
     }
 
     NodeReport report() {
@@ -82,9 +89,12 @@ final class ServedNode implements AutoCloseable {
         if (!loopback || !shared.isSuperseded(node.address(), own)) {
             currentAtNanos = now;
         }
-        boolean stale = now - currentAtNanos >= MAX_LAG.toNanos();
-        BalancerConfig config = stale ? node.config().withoutListeners() : node.config();
-        if (!config.equals(applied) || (error != null && now - retryAtNanos >= 0)) {
+        boolean wasStale = stale;
+        stale = now - currentAtNanos >= MAX_LAG.toNanos();
+        BalancerConfig config = node.config();
+        if (!config.equals(applied)
+                || stale != wasStale
+                || (error != null && now - retryAtNanos >= 0)) {
             if (stale) {
                 log.atWarn()
                         .addKeyValue("balancer", config.arn())
@@ -106,20 +116,33 @@ final class ServedNode implements AutoCloseable {
         applied = config;
         try {
             BalancerServer server = server();
-            Map<Integer, Integer> ports = BalancerFronts.localPorts(config);
-            if (ports.isEmpty()
+            boolean emulated = wired.namespace() == null;
+            Map<Integer, Integer> ports = emulated ? Map.of() : BalancerFronts.localPorts(config);
+            // The tasks of a worker that is down cannot be sent to another node, so a stale one
+            // serves them.
+            Set<Side> sides = emulated ? EnumSet.of(Side.HOST) : EnumSet.allOf(Side.class);
+            if (stale) {
+                sides.remove(Side.HOST);
+            }
+            if (config.listeners().isEmpty()) {
+                await(server.stopListening(Side.VPC, GRACE));
+            }
+            if (stale
+                    || config.listeners().isEmpty()
                     || localPorts.entrySet().stream()
                             .anyMatch(
                                     old ->
                                             !ports.getOrDefault(old.getKey(), old.getValue())
                                                     .equals(old.getValue()))) {
-                await(server.stopListening(GRACE));
+                await(server.stopListening(Side.HOST, GRACE));
             }
             localPorts = ports;
-            await(server.apply(config));
+            await(server.apply(config, sides));
             error = null;
         } catch (Exception failure) {
-            String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+            String message =
+                    withAdvice(
+                            Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
             if (!message.equals(error)) {
                 log.atWarn()
                         .addKeyValue("balancer", config.arn())
@@ -130,10 +153,21 @@ final class ServedNode implements AutoCloseable {
         }
     }
 
+    private String withAdvice(String failure) {
+        if (wired.namespace() != null || !failure.contains(BindException.class.getName())) {
+            return failure;
+        }
+        return failure
+                + (failure.contains("Permission denied")
+                        ? ". The worker does not run as root: give the listener a port from 1024, or run \"sudo sysctl net.ipv4.ip_unprivileged_port_start=80\""
+                        : ". Stop the server that listens on this port on all addresses, or give the listener another port");
+    }
+
     private BalancerServer server() throws IOException {
         if (running == null) {
-            var namespace = new NetworkNamespace(wired.namespace());
-            Vertx vertx = Transports.in(namespace);
+            String path = wired.namespace();
+            NetworkNamespace namespace = path == null ? null : new NetworkNamespace(path);
+            Vertx vertx = namespace == null ? host : Transports.in(namespace);
             var environment =
                     new BalancerServer.Environment(
                             host,
@@ -163,7 +197,8 @@ final class ServedNode implements AutoCloseable {
             if (running != null) {
                 Running old = running;
                 try (var _ = old.namespace()) {
-                    await(old.server().close().eventually(old.vertx()::close));
+                    Future<Void> closed = old.server().close();
+                    await(old.namespace() == null ? closed : closed.eventually(old.vertx()::close));
                 }
             }
         } catch (Exception failure) {

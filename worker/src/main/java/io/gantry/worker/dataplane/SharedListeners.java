@@ -1,6 +1,7 @@
 package io.gantry.worker.dataplane;
 
 import io.gantry.common.acs.AcsJson;
+import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.traffic.BalancerNode;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -17,8 +18,15 @@ import java.util.UUID;
 record SharedListeners(Path directory, long pid) {
     record Published(long pid, long sequence, String digest) {}
 
+    /** Only processes of one user can share a port, and only root can write to {@code /run}. */
     static SharedListeners ofMachine() {
-        return new SharedListeners(Path.of("/run/gantry/balancers"), ProcessHandle.current().pid());
+        String user = System.getProperty("user.name");
+        return new SharedListeners(
+                Path.of(
+                        user.equals("root")
+                                ? "/run/gantry/balancers"
+                                : "/tmp/gantry-balancers-" + user),
+                ProcessHandle.current().pid());
     }
 
     Published describe(BalancerNode node, long sequence) {
@@ -30,7 +38,7 @@ record SharedListeners(Path directory, long pid) {
 
     /** Announces that a node accepts connections. */
     void publish(BalancerNode node, Published published) throws IOException {
-        Files.createDirectories(directory);
+        PrivateDirectory.ensure(directory);
         DataPlaneFiles.write(file(node), published);
     }
 

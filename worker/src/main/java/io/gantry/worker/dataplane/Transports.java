@@ -46,13 +46,21 @@ final class Transports {
         return channel;
     }
 
-    /** Its clients connect from a network namespace. */
+    /** Its sockets are in a network namespace. */
     static Vertx in(NetworkNamespace namespace) {
         return vertx(
                 new NioTransport() {
                     @Override
                     public ChannelFactory<? extends Channel> channelFactory(boolean domain) {
                         ChannelFactory<? extends Channel> plain = super.channelFactory(domain);
+                        return () -> namespace.call(plain::newChannel);
+                    }
+
+                    @Override
+                    public ChannelFactory<? extends ServerChannel> serverChannelFactory(
+                            boolean domain) {
+                        ChannelFactory<? extends ServerChannel> plain =
+                                super.serverChannelFactory(domain);
                         return () -> namespace.call(plain::newChannel);
                     }
 

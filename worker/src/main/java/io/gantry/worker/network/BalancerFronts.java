@@ -41,8 +41,8 @@ public final class BalancerFronts {
     }
 
     /**
-     * Whether security group rules admit a client. Clients arrive outside the VPC, so a rule that
-     * names a group admits none.
+     * Whether security group rules admit a client. These clients are outside the VPC, so a rule
+     * that names a group admits none.
      */
     public static boolean allows(
             List<VpcNetwork.Rule> rules, int protocol, String client, int port) {

@@ -23,6 +23,7 @@ public final class DataPlane {
     private final Shell host;
     private final Tunnel tunnel;
     private final int mtu;
+    private final @Nullable String loopbackBalancers;
     private final NetworkNames names;
     private final Map<String, Router> routers = new HashMap<>();
     private final Map<String, VpcNetwork> applied = new HashMap<>();
@@ -31,7 +32,8 @@ public final class DataPlane {
     private String appliedHostRules = "";
     private String appliedListeners = "";
 
-    DataPlane(Shell host, Tunnel tunnel, int mtu) {
+    DataPlane(Shell host, Tunnel tunnel, int mtu, @Nullable String loopbackBalancers) {
+        this.loopbackBalancers = loopbackBalancers;
         this.host = host;
         this.tunnel = tunnel;
         this.mtu = mtu;
@@ -40,7 +42,7 @@ public final class DataPlane {
 
     /** Removes everything that the worker with this tunnel port has created on this machine. */
     public static void remove(int tunnelPort) throws IOException {
-        var plane = new DataPlane(Shell.HOST, new Tunnel("127.0.0.1", tunnelPort), 0);
+        var plane = new DataPlane(Shell.HOST, new Tunnel("127.0.0.1", tunnelPort), 0, null);
         plane.reconcile(List.of(), new HostRules.Services(0, null));
         if (Shell.find("nft") != null) {
             Shell.HOST.succeeds(BalancerFronts.nftables(plane.names, List.of()), "nft", "-f", "-");
@@ -86,6 +88,9 @@ public final class DataPlane {
         Router router = routers.get(name);
         if (router == null) {
             router = Router.open(host, name, view, mtu);
+            if (loopbackBalancers != null) {
+                router.routeLoopback(loopbackBalancers);
+            }
             routers.put(name, router);
         }
         router.reconcile(view);
@@ -167,7 +172,7 @@ public final class DataPlane {
         if (router == null) {
             throw new IOException(vpc.id() + " has no router on this worker");
         }
-        router.attach(eni, mac, namespace);
+        router.attach(eni, mac, namespace, loopbackBalancers);
     }
 
     /** Sets, by VNI, the VPCs whose DNS queries the next reconciliation sends to the data plane. */

@@ -51,7 +51,15 @@ public record NetworkSettings(
                 read(settings, "DNS_LISTENER", DnsListener::parse));
     }
 
-    private static String balancerRange(String text) {
+    /** The range of balancers if it is part of the loopback; null otherwise. */
+    @Nullable String loopbackBalancers() {
+        return balancerRange != null && BalancerFronts.isLoopback(balancerRange)
+                ? balancerRange
+                : null;
+    }
+
+    /** Returns a valid range, or throws an {@link IllegalArgumentException} that says why not. */
+    public static String balancerRange(String text) {
         if (Cidr.parse(range(text)).length() < 24) {
             throw new IllegalArgumentException(
                     "expected a network from /24 to /30, not '" + text + "'");

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Renders the batches of {@code ip} and {@code bridge} for routers and tasks. */
 final class RouteCommands {
@@ -117,15 +118,27 @@ final class RouteCommands {
     }
 
     /** Runs in the task. The default route comes last: it marks the task as attached. */
-    static List<String> configureTask(Interface eni) {
+    static List<String> configureTask(Interface eni, @Nullable String loopbackBalancers) {
         Cidr subnet = Cidr.parse(eni.subnetCidr());
-        return List.of(
-                "link set lo up",
-                "addr add %s/%d dev eth0 noprefixroute"
-                        .formatted(Cidr.address(eni.privateIp()), subnet.length()),
-                "link set eth0 up",
-                "neigh replace %s lladdr %s dev eth0 nud permanent"
-                        .formatted(subnet.host(1), GATEWAY_MAC),
-                "route add default via " + subnet.host(1) + " dev eth0 onlink");
+        var commands =
+                new ArrayList<>(
+                        List.of(
+                                "link set lo up",
+                                "addr add %s/%d dev eth0 noprefixroute"
+                                        .formatted(Cidr.address(eni.privateIp()), subnet.length()),
+                                "link set eth0 up",
+                                "neigh replace %s lladdr %s dev eth0 nud permanent"
+                                        .formatted(subnet.host(1), GATEWAY_MAC)));
+        String gateway = " via " + subnet.host(1) + " dev eth0 onlink";
+        if (loopbackBalancers != null) {
+            commands.add(
+                    "route replace table local "
+                            + loopbackBalancers
+                            + gateway
+                            + " src "
+                            + Cidr.address(eni.privateIp()));
+        }
+        commands.add("route add default" + gateway);
+        return commands;
     }
 }

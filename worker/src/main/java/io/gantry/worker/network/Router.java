@@ -168,8 +168,23 @@ final class Router {
         return routes;
     }
 
-    /** Connects a task's network namespace, unless it is connected. */
-    void attach(Interface eni, String mac, Path namespace) throws IOException {
+    /** Forwards a range of the loopback, which would otherwise never leave a namespace. */
+    void routeLoopback(String range) throws IOException {
+        inside.enable("ipv4/conf/all/route_localnet");
+        inside.batch(
+                "ip",
+                List.of(
+                        "route replace table local %s via %s"
+                                .formatted(range, uplink.hostAddress())));
+    }
+
+    /**
+     * Connects a task's network namespace, unless it is connected.
+     *
+     * @param loopbackBalancers the range of the loopback that the task sends to the router, if any
+     */
+    void attach(Interface eni, String mac, Path namespace, @Nullable String loopbackBalancers)
+            throws IOException {
         var task = new Shell(namespace);
         if (!task.list("route show default").isEmpty()) {
             return;
@@ -180,7 +195,10 @@ final class Router {
             deleteFlows("--orig-dst", eni.publicIp());
         }
         inside.batch("ip", RouteCommands.addLocal(eni, mac, namespace.toString(), mtu));
-        task.batch("ip", RouteCommands.configureTask(eni));
+        if (loopbackBalancers != null) {
+            task.enable("ipv4/conf/eth0/route_localnet");
+        }
+        task.batch("ip", RouteCommands.configureTask(eni, loopbackBalancers));
     }
 
     /** Flows of an address's previous owner would bypass the security groups of the new one. */

@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Group;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.common.model.VpcNetwork.Rule;
@@ -71,7 +72,44 @@ final class RouterRules {
                 rules.element("routed", address);
             }
         }
+        rules.balancers(view);
         return rules.script.toString();
+    }
+
+    /**
+     * Sends connections for a balancer to its node on this worker, or else to any. They keep the
+     * task's address, so the groups of both sides apply as between tasks.
+     */
+    private void balancers(LocalVpc view) {
+        add("chain", "to_balancer");
+        add("rule", "to_balancer ip saddr vmap @from_task");
+        for (VpcNetwork.Balancer balancer : view.vpc().balancers()) {
+            String address = Cidr.address(balancer.address());
+            List<String> nodes = addresses(view.local(), balancer);
+            if (nodes.isEmpty()) {
+                nodes = addresses(view.remote(), balancer);
+            }
+            script.append(
+                    "insert rule ip vpc egress iifname \"t*\" ct state new ct original ip daddr %s %s\n"
+                            .formatted(address, nodes.isEmpty() ? "drop" : "goto to_balancer"));
+            for (int i = 0; i < nodes.size(); i++) {
+                add(
+                        "rule",
+                        "destination iifname \"t*\" ip daddr %s numgen inc mod %d 0 dnat ip to %s"
+                                .formatted(address, nodes.size() - i, nodes.get(i)));
+                if (balancer.open()) {
+                    add("rule", "ingress ip daddr " + nodes.get(i) + " accept");
+                }
+            }
+        }
+    }
+
+    private static List<String> addresses(
+            List<Interface> interfaces, VpcNetwork.Balancer balancer) {
+        return interfaces.stream()
+                .filter(eni -> balancer.nodes().contains(eni.task()))
+                .map(eni -> Cidr.address(eni.privateIp()))
+                .toList();
     }
 
     /**

@@ -77,7 +77,7 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         this.directory = directory.toAbsolutePath();
         this.endpointPort = endpointPort;
         tunnel = new Tunnel(settings.tunnelAddress(), settings.tunnelPort());
-        plane = dataPlane(settings.mode(), tunnel);
+        plane = dataPlane(settings, tunnel);
         String range = settings.balancerRange();
         if (plane != null
                 && range != null
@@ -88,7 +88,8 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         }
     }
 
-    private static @Nullable DataPlane dataPlane(Mode mode, Tunnel tunnel) {
+    private static @Nullable DataPlane dataPlane(NetworkSettings settings, Tunnel tunnel) {
+        Mode mode = settings.mode();
         String obstacle =
                 mode == Mode.EMULATED ? "the setting awsvpc says so" : HostNetwork.obstacle();
         if (obstacle != null && mode == Mode.ENFORCED) {
@@ -101,7 +102,11 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
             return null;
         }
         try {
-            return new DataPlane(Shell.HOST, tunnel, HostNetwork.mtu(tunnel.address()));
+            return new DataPlane(
+                    Shell.HOST,
+                    tunnel,
+                    HostNetwork.mtu(tunnel.address()),
+                    settings.loopbackBalancers());
         } catch (IOException failure) {
             throw new IllegalStateException(failure.getMessage(), failure);
         }
@@ -113,9 +118,12 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         attributes.put(VpcNetwork.MODE_ATTRIBUTE, plane == null ? "emulated" : "enforced");
         if (plane != null) {
             attributes.put(VpcNetwork.TUNNEL_ATTRIBUTE, tunnel.toString());
+        } else {
+            attributes.put(VpcNetwork.ADDRESS_ATTRIBUTE, tunnel.address());
         }
-        if (plane != null && settings.balancerRange() != null) {
-            attributes.put(BalancerNode.RANGE_ATTRIBUTE, settings.balancerRange());
+        String range = plane == null ? settings.loopbackBalancers() : settings.balancerRange();
+        if (range != null) {
+            attributes.put(BalancerNode.RANGE_ATTRIBUTE, range);
         }
         if (settings.publicRange() != null) {
             attributes.put(VpcNetwork.PUBLIC_RANGE_ATTRIBUTE, settings.publicRange());
@@ -186,7 +194,11 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         Attachment attachment = attachment(task);
         Interface eni = attachment.eni();
         String resolver = new LocalVpc(attachment.vpc(), tunnel).resolver();
-        return new Addresses(plane != null, eni.privateIp(), eni.publicIp(), resolver);
+        return new Addresses(
+                plane != null,
+                eni.privateIp(),
+                plane == null ? EmulatedAddresses.of(eni) : eni.publicIp(),
+                resolver);
     }
 
     private Attachment attachment(AcsTask task) throws InterruptedException {
@@ -271,7 +283,6 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         }
         return onLoop(
                 () -> {
-                    DataPlane enforced = Objects.requireNonNull(plane, "awsvpc is emulated");
                     var wired = new ArrayList<WiredNode>();
                     for (BalancerNode node : nodes) {
                         Attachment found = find(applied.vpcs(), node.id());
@@ -280,12 +291,17 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
                             continue;
                         }
                         try {
-                            wired.add(enforced.wire(node, found.vpc(), found.eni()));
+                            wired.add(
+                                    plane == null
+                                            ? EmulatedAddresses.wire(node, found.vpc())
+                                            : plane.wire(node, found.vpc(), found.eni()));
                         } catch (IOException failure) {
                             errors.put(node.id(), String.valueOf(failure.getMessage()));
                         }
                     }
-                    enforced.forwardListeners(nodes);
+                    if (plane != null) {
+                        plane.forwardListeners(nodes);
+                    }
                     return wired;
                 });
     }

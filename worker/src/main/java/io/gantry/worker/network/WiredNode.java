@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A balancer node whose network is set up.
  *
- * @param namespace the path of its network namespace
+ * @param namespace the path of its network namespace; null if awsvpc is emulated
  * @param device the host's device for its address; null for an address of the loopback
  */
-public record WiredNode(BalancerNode node, String namespace, @Nullable String device) {}
+public record WiredNode(BalancerNode node, @Nullable String namespace, @Nullable String device) {}

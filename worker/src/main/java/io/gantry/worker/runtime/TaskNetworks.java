@@ -33,6 +33,7 @@ public interface TaskNetworks {
      * The addresses of a task.
      *
      * @param enforced false if awsvpc is emulated: the task is then not to be attached
+     * @param publicIp if awsvpc is emulated, where its ports are to be published
      */
     record Addresses(
             boolean enforced, String privateIp, @Nullable String publicIp, String resolver) {}

@@ -51,15 +51,28 @@ class DataPlaneTest {
                     eni("sibling", W1B, "10.0.1.13", null, true, "web"),
                     eni("web", W2, "10.0.1.12", "192.0.2.212", true, "web"),
                     eni("db", W3, "10.0.1.14", null, false, "db"),
+                    eni("nlb", W3, "10.0.1.99", null, false, "db"),
                     ANY);
-    private static final VpcNetwork A = vpc(101, TASKS, GROUPS);
+    private static final VpcNetwork A =
+            vpc(101, TASKS, GROUPS)
+                    .withBalancers(
+                            List.of(
+                                    new VpcNetwork.Balancer(
+                                            "127.77.0.1", List.of("web", "near"), false),
+                                    new VpcNetwork.Balancer(
+                                            "127.77.0.2", List.of("web", "any"), false),
+                                    new VpcNetwork.Balancer("127.77.0.3", List.of("nlb"), true)));
     private static final VpcNetwork B =
             vpc(
-                    102,
-                    List.of(
-                            eni("b-client", W1, "10.0.1.10", null, true, "client"),
-                            eni("b-web", W2, "10.0.1.12", null, true, "open")),
-                    GROUPS);
+                            102,
+                            List.of(
+                                    eni("b-client", W1, "10.0.1.10", null, true, "client"),
+                                    eni("b-web", W2, "10.0.1.12", null, true, "open")),
+                            GROUPS)
+                    .withBalancers(
+                            List.of(
+                                    new VpcNetwork.Balancer("127.77.0.4", List.of("b-web"), false),
+                                    new VpcNetwork.Balancer("192.0.2.100", List.of(), false)));
 
     private static Testbed bed;
 
@@ -120,6 +133,22 @@ class DataPlaneTest {
         assertThat(bed.isDenied("client", "udp:10.0.1.13:80")).isTrue();
         assertThat(bed.isDenied("client", "tcp:10.0.1.14:5432")).isTrue();
         assertThat(bed.isDenied("any", "tcp:192.0.2.100:80")).isTrue();
+    }
+
+    @Test
+    void tasksReachTheBalancersOfTheirVpcByAddress() throws Exception {
+        assertThat(bed.call("client", "tcp:127.77.0.1:80")).isEqualTo("near 10.0.1.10");
+        assertThat(
+                        List.of(
+                                bed.call("client", "tcp:127.77.0.2:80"),
+                                bed.call("client", "tcp:127.77.0.2:80")))
+                .containsExactlyInAnyOrder("web 10.0.1.10", "any 10.0.1.10");
+        assertThat(bed.call("client", "udp:127.77.0.3:53")).isEqualTo("nlb 10.0.1.10");
+        assertThat(bed.call("b-client", "tcp:127.77.0.4:80")).isEqualTo("b-web 10.0.1.10");
+        assertThat(bed.isDenied("client", "tcp:127.77.0.1:5432")).as("inbound rules").isTrue();
+        assertThat(bed.isDenied("any", "tcp:127.77.0.3:80")).as("outbound rules").isTrue();
+        assertThat(bed.isDenied("b-client", "tcp:127.77.0.1:80")).as("another VPC").isTrue();
+        assertThat(bed.isDenied("b-client", "tcp:192.0.2.100:80")).as("internal").isTrue();
     }
 
     @Test

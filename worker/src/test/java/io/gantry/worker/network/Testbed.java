@@ -100,7 +100,7 @@ final class Testbed implements AutoCloseable {
         for (String worker : List.of(W1, W1B, W2, W3, LOOPBACK1, LOOPBACK2)) {
             Tunnel tunnel = Tunnel.parse(worker);
             String host = tunnel.isLoopback() ? "h3" : "h" + tunnel.address().substring(8);
-            workers.put(worker, new DataPlane(shell(host), tunnel, 1450));
+            workers.put(worker, new DataPlane(shell(host), tunnel, 1450, "127.77.0.0/24"));
         }
     }
 

@@ -38,7 +38,7 @@ final class NetworkUpdates {
 
     /** Whether the network of any account and region differs between two root states. */
     static boolean changed(State before, State after) {
-        if (changedIn(before, after)) {
+        if (changedIn(before, after) || BalancerRoutes.changed(before, after)) {
             return true;
         } else if (after.regions().equals(before.regions())) {
             return false;
@@ -59,9 +59,12 @@ final class NetworkUpdates {
     /** The message to send; null if the worker is up to date or has no awsvpc. */
     @Nullable AcsMessage next(WorkerStates states, Worker row, CertificateKeys keys) {
         State root = states.own().state();
-        boolean hosts = row.attributes().containsKey(BalancerNode.RANGE_ATTRIBUTE);
+        boolean balanced =
+                root.get(BalancerNodes.PLACEMENTS).size()
+                                + seenRoot.get(BalancerNodes.PLACEMENTS).size()
+                        > 0;
         if (!row.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)
-                || (isUnchanged(states.all()) && !(hosts && changed(seenRoot, root)))) {
+                || (isUnchanged(states.all()) && !(balanced && changed(seenRoot, root)))) {
             return null;
         }
         seenRoot = root;
@@ -84,6 +87,7 @@ final class NetworkUpdates {
                 networks.add(vpc);
             }
         }
+        networks.replaceAll(vpc -> BalancerRoutes.addTo(root, vpc));
         if (networks.equals(sent) && balancers.nodes().equals(sentNodes)) {
             return null;
         }

@@ -57,8 +57,7 @@ final class BalancerPlanner {
                 .forEach(
                         (id, worker) -> {
                             if (worker.status() != Worker.Status.INACTIVE
-                                    && rangeOf(worker) != null
-                                    && !tunnelOf(worker).isEmpty()) {
+                                    && rangeOf(worker) != null) {
                                 workers.put(id, worker);
                             }
                         });

@@ -9,11 +9,14 @@ public final class HostAddress {
 
     private HostAddress() {}
 
-    /** The attribute's value, or else the address of the instance's tunnel. */
+    /** The attribute's value, or else the instance's {@code tunnel-address}. */
     public static @Nullable String of(Worker worker) {
         String tunnel = worker.attributes().get(VpcNetwork.TUNNEL_ATTRIBUTE);
         return worker.attributes()
                 .getOrDefault(
-                        ATTRIBUTE, tunnel == null ? null : tunnel.replaceFirst(":[0-9]+$", ""));
+                        ATTRIBUTE,
+                        tunnel == null
+                                ? worker.attributes().get(VpcNetwork.ADDRESS_ATTRIBUTE)
+                                : tunnel.replaceFirst(":[0-9]+$", ""));
     }
 }

@@ -1,0 +1,71 @@
+package io.gantry.control.services.ecs.agent;
+
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.elb.core.BalancerNodes;
+import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.control.services.elb.core.Placement;
+import io.gantry.control.services.elb.core.Placement.Node;
+import java.util.ArrayList;
+import java.util.List;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerSchemeEnum;
+
+/** Derives where the tasks of a VPC reach load balancers. Pure. */
+final class BalancerRoutes {
+    private BalancerRoutes() {}
+
+    /** Whether the nodes that get new connections differ between two root states. */
+    static boolean changed(State before, State after) {
+        return BalancerNodes.placements(after)
+                .anyMatch(
+                        placement ->
+                                !available(before, placement).equals(available(after, placement)));
+    }
+
+    /** A VPC with its own balancers, and with the internal ones of other VPCs as unreachable. */
+    static VpcNetwork addTo(State root, VpcNetwork vpc) {
+        var routes = new ArrayList<VpcNetwork.Balancer>();
+        for (Placement placement : BalancerNodes.placements(root).toList()) {
+            var row = ElbState.BALANCERS.find(root.in(placement.region()), placement.balancerArn());
+            if (row == null) {
+                continue;
+            }
+            LoadBalancer balancer = row.model().balancer();
+            boolean own = balancer.vpcId().equals(vpc.id());
+            if (own || balancer.scheme() == LoadBalancerSchemeEnum.INTERNAL) {
+                routes.add(
+                        new VpcNetwork.Balancer(
+                                placement.address(),
+                                own ? available(root, placement) : List.of(),
+                                own && balancer.securityGroups().isEmpty()));
+            }
+        }
+        return vpc.withBalancers(routes);
+    }
+
+    /**
+     * The ids of the nodes that serve on a connected worker; if there is none, of all that stay.
+     */
+    private static List<String> available(State root, Placement placement) {
+        State state = root.in(placement.region());
+        List<String> serving =
+                placement.nodes().stream()
+                        .filter(
+                                node ->
+                                        BalancerNodes.serves(state, node)
+                                                && isConnected(root, node))
+                        .map(Node::id)
+                        .toList();
+        return serving.isEmpty()
+                ? placement.nodes().stream().filter(node -> !node.retired()).map(Node::id).toList()
+                : serving;
+    }
+
+    private static boolean isConnected(State root, Node node) {
+        Worker worker = ClusterState.of(root).workers().get(node.worker());
+        return worker != null && worker.connected();
+    }
+}
