@@ -56,6 +56,7 @@
         <simpleclient.version>0.16.0</simpleclient.version>
         <slf4j.version>2.0.20</slf4j.version>
         <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
+        <netty-tcnative.version>2.0.84.Final</netty-tcnative.version>
         <vertx.version>5.2.0</vertx.version>
 
         <archunit.version>1.5.0</archunit.version>
@@ -469,6 +470,23 @@
                 <version>${jackson.version}</version>
                 <type>pom</type>
                 <scope>import</scope>
+            </dependency>
+            <dependency>
+                <groupId>io.netty</groupId>
+                <artifactId>netty-tcnative-classes</artifactId>
+                <version>${netty-tcnative.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.netty</groupId>
+                <artifactId>netty-tcnative-boringssl-static</artifactId>
+                <version>${netty-tcnative.version}</version>
+                <classifier>linux-x86_64</classifier>
+            </dependency>
+            <dependency>
+                <groupId>io.netty</groupId>
+                <artifactId>netty-tcnative-boringssl-static</artifactId>
+                <version>${netty-tcnative.version}</version>
+                <classifier>linux-aarch_64</classifier>
             </dependency>
             <dependency>
                 <groupId>io.vertx</groupId>

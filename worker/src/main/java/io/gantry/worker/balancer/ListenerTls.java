@@ -5,6 +5,7 @@ import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -29,6 +30,10 @@ final class ListenerTls extends SslContext {
 
     private record Current(Settings settings, SniKeyManager keys, SslContext context) {}
 
+    /** The JDK's handshakes hold up the event loop for many milliseconds each. */
+    private static final SslProvider PROVIDER =
+            OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
+
     private Current current;
 
     ListenerTls(Listener listener, List<String> alpn) {
@@ -37,7 +42,8 @@ final class ListenerTls extends SslContext {
 
     void update(Listener listener, List<String> alpn) {
         Settings wanted = settings(listener, alpn);
-        if (!wanted.equals(current.settings())) {
+        // A control-plane node sends no certificates while it lacks the encryption key.
+        if (!wanted.equals(current.settings()) && !wanted.certificates().isEmpty()) {
             current = load(wanted);
         }
     }
@@ -75,7 +81,7 @@ final class ListenerTls extends SslContext {
             var keys = new SniKeyManager(settings.certificates());
             SslContextBuilder builder =
                     SslContextBuilder.forServer(keys)
-                            .sslProvider(SslProvider.JDK)
+                            .sslProvider(PROVIDER)
                             .protocols(
                                     settings.policy().contains("TLS13-1-3")
                                             ? List.of("TLSv1.3")

@@ -9,6 +9,7 @@ import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
 import io.gantry.control.services.logs.api.EventIngestion;
 import io.gantry.control.services.logs.api.EventQueries;
+import io.gantry.control.services.logs.api.LogDeliveries;
 import io.gantry.control.services.logs.api.LogGroups;
 import io.gantry.control.services.logs.api.LogPermissions;
 import io.gantry.control.services.logs.api.LogStreams;
@@ -41,6 +42,7 @@ public record LogsModule(NodeContext node) implements ServiceModule {
         EventQueries.serve(operations);
         MetricFilters.serve(operations);
         ResourcePolicies.serve(operations);
+        LogDeliveries.serve(operations);
         return List.of(api);
     }
 }

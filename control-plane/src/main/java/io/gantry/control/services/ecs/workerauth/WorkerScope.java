@@ -5,6 +5,7 @@ import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.common.model.SecretReference;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
+import io.gantry.common.traffic.AccessLogs;
 import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.State;
@@ -16,6 +17,8 @@ import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import io.gantry.control.services.elb.core.BalancerNodes;
+import io.gantry.control.services.logs.core.Deliveries;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -75,8 +78,11 @@ record WorkerScope(State root, WorkerKey key, String region) {
                     needsSecret(from -> isVersion(SecretReference.parse(from), get));
             case CreateLogGroupRequest create -> logsTo(create.logGroupName(), null);
             case CreateLogStreamRequest create ->
-                    logsTo(create.logGroupName(), create.logStreamName());
-            case PutLogEventsRequest put -> logsTo(put.logGroupName(), put.logStreamName());
+                    logsTo(create.logGroupName(), create.logStreamName())
+                            || hostsBalancerOf(create.logGroupName(), create.logStreamName());
+            case PutLogEventsRequest put ->
+                    logsTo(put.logGroupName(), put.logStreamName())
+                            || hostsBalancerOf(put.logGroupName(), put.logStreamName());
             default -> false;
         };
     }
@@ -234,5 +240,29 @@ record WorkerScope(State root, WorkerKey key, String region) {
                                                                     + '/'
                                                                     + placed.task().id()));
                                 });
+    }
+
+    /** Whether the stream holds the access logs of a balancer that has a node on the worker. */
+    private boolean hostsBalancerOf(@Nullable String group, @Nullable String stream) {
+        WorkerId instance = key.instance();
+        return instance != null
+                && group != null
+                && stream != null
+                && BalancerNodes.placements(root)
+                        .anyMatch(
+                                placement ->
+                                        placement.nodeOn(instance) != null
+                                                && placement.region().region().equals(region)
+                                                && placement
+                                                        .region()
+                                                        .account()
+                                                        .equals(key.region().account())
+                                                && stream.startsWith(
+                                                        AccessLogs.streamPrefix(
+                                                                placement.balancerArn()))
+                                                && Deliveries.logGroups(
+                                                                root.in(placement.region()),
+                                                                placement.balancerArn())
+                                                        .contains(group));
     }
 }

@@ -1,6 +1,7 @@
 package io.gantry.control.services.elb.core;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.traffic.AccessLogs;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.ListenerRule;
@@ -11,6 +12,7 @@ import io.gantry.control.services.acm.core.AcmState;
 import io.gantry.control.services.elb.core.ElbState.BalancerRow;
 import io.gantry.control.services.elb.core.ElbState.GroupRow;
 import io.gantry.control.services.elb.core.ElbState.ListenerRow;
+import io.gantry.control.services.logs.core.Deliveries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -29,6 +31,9 @@ public final class BalancerConfigs {
                     ElbState.RULES.table(),
                     ElbState.GROUPS.table(),
                     Targets.TABLE,
+                    Deliveries.SOURCES.table(),
+                    Deliveries.DESTINATIONS.table(),
+                    Deliveries.DELIVERIES.table(),
                     AcmState.CERTIFICATES.table());
 
     private BalancerConfigs() {}
@@ -58,7 +63,9 @@ public final class BalancerConfigs {
                 balancerArn,
                 BalancerConfig.Type.valueOf(row.balancer().type().name()),
                 row.balancer().vpcId(),
-                Attributes.withDefaults(Attributes.of(row.balancer()), row.attributes()),
+                AccessLogs.withGroups(
+                        Attributes.withDefaults(Attributes.of(row.balancer()), row.attributes()),
+                        Deliveries.logGroups(view, balancerArn)),
                 listeners,
                 listeners.stream()
                         .flatMap(listener -> listener.rules().stream())

@@ -4,8 +4,11 @@ import static io.gantry.control.services.logs.core.LogsState.GROUPS;
 
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.services.logs.core.Deliveries;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import software.amazon.awssdk.services.cloudwatchlogs.model.ListTagsForResourceRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.ListTagsForResourceResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.ListTagsLogGroupRequest;
@@ -19,7 +22,7 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.UntagLogGroupRespons
 import software.amazon.awssdk.services.cloudwatchlogs.model.UntagResourceRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.UntagResourceResponse;
 
-/** Serves the tags of log groups, by ARN and in the older operations by name. */
+/** Serves the tags of log groups and deliveries, by ARN and in the older operations by name. */
 @SuppressWarnings("deprecation") // Clients still call the older operations.
 public final class LogTags {
     private static final int MAX_KEY_LENGTH = 128;
@@ -32,25 +35,33 @@ public final class LogTags {
                 .writes(
                         TagResourceRequest.class,
                         (context, request) -> {
-                            tag(context, name(context, request.resourceArn()), request.tags());
+                            tag(
+                                    context,
+                                    type(context, request.resourceArn()),
+                                    name(context, request.resourceArn()),
+                                    request.tags());
                             return TagResourceResponse.builder().build();
                         })
                 .writes(
                         TagLogGroupRequest.class,
                         (context, request) -> {
-                            tag(context, request.logGroupName(), request.tags());
+                            tag(context, GROUPS, request.logGroupName(), request.tags());
                             return TagLogGroupResponse.builder().build();
                         })
                 .writes(
                         UntagResourceRequest.class,
                         (context, request) -> {
-                            untag(context, name(context, request.resourceArn()), request.tagKeys());
+                            untag(
+                                    context,
+                                    type(context, request.resourceArn()),
+                                    name(context, request.resourceArn()),
+                                    request.tagKeys());
                             return UntagResourceResponse.builder().build();
                         })
                 .writes(
                         UntagLogGroupRequest.class,
                         (context, request) -> {
-                            untag(context, request.logGroupName(), request.tags());
+                            untag(context, GROUPS, request.logGroupName(), request.tags());
                             return UntagLogGroupResponse.builder().build();
                         })
                 .reads(ListTagsForResourceRequest.class, LogTags::listByArn)
@@ -60,7 +71,10 @@ public final class LogTags {
     private static ListTagsForResourceResponse listByArn(
             RequestContext context, ListTagsForResourceRequest request) {
         return ListTagsForResourceResponse.builder()
-                .tags(context.resources(GROUPS).get(name(context, request.resourceArn())).tags())
+                .tags(
+                        context.resources(type(context, request.resourceArn()))
+                                .get(name(context, request.resourceArn()))
+                                .tags())
                 .build();
     }
 
@@ -71,19 +85,28 @@ public final class LogTags {
                 .build();
     }
 
+    private static ResourceType<?> type(RequestContext context, String arn) {
+        return Objects.requireNonNullElse(
+                LogDeliveries.typeOf(context.arn("logs", ""), arn), GROUPS);
+    }
+
     private static String name(RequestContext context, String arn) {
         if (!arn.startsWith("arn:")) {
             throw LogRequests.invalid("resourceArn must be the ARN of a log group.");
         }
-        return LogRequests.groupName(context, arn);
+        return type(context, arn).equals(GROUPS)
+                ? LogRequests.groupName(context, arn)
+                : Deliveries.nameIn(arn);
     }
 
-    private static void tag(RequestContext context, String group, Map<String, String> tags) {
-        context.resources(GROUPS).update(group, row -> row.plusTags(validate(tags)));
+    private static void tag(
+            RequestContext context, ResourceType<?> type, String id, Map<String, String> tags) {
+        context.resources(type).update(id, row -> row.plusTags(validate(tags)));
     }
 
-    private static void untag(RequestContext context, String group, List<String> keys) {
-        context.resources(GROUPS).update(group, row -> row.minusTags(keys));
+    private static void untag(
+            RequestContext context, ResourceType<?> type, String id, List<String> keys) {
+        context.resources(type).update(id, row -> row.minusTags(keys));
     }
 
     static Map<String, String> validate(Map<String, String> tags) {

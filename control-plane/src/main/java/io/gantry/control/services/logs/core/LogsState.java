@@ -69,6 +69,7 @@ public final class LogsState {
         GROUPS.declare(schema);
         METRIC_FILTERS.declare(schema);
         POLICIES.declare(schema);
+        Deliveries.declare(schema);
         schema.tables(STREAMS, SEGMENTS, USAGE)
                 .command("logs.createStream", 2, CreateStream.class, LogTransitions::createStream)
                 .command("logs.deleteStream", 2, DeleteStream.class, LogTransitions::deleteStream)
