@@ -27,6 +27,7 @@ import io.gantry.worker.journal.JournalException;
 import io.gantry.worker.logs.AwsLogsRuntime;
 import io.gantry.worker.logs.LogCredentials;
 import io.gantry.worker.logs.LogsClient;
+import io.gantry.worker.logs.SpoolShipper;
 import io.gantry.worker.lookup.Lookups;
 import io.gantry.worker.lookup.OwnInstallation;
 import io.gantry.worker.network.NetworkSettings;
@@ -225,7 +226,13 @@ public final class WorkerAgent implements AutoCloseable {
         if (networks != null) {
             balancers =
                     new BalancerHost(
-                            config.dataDirectory(), networks, tasks::report, tasks::isConnected);
+                            config.dataDirectory(),
+                            networks,
+                            tasks::report,
+                            tasks::isConnected,
+                            new SpoolShipper(
+                                    new LogsClient(logsTransport, config.endpoints()),
+                                    accessKey()));
             tasks.sendNetworksTo(balancers::update);
         }
         logic.set(tasks);

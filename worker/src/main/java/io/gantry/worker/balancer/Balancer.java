@@ -37,6 +37,7 @@ final class Balancer {
     final Network host;
     final Network vpc;
     final Set<Timed> timed = new HashSet<>();
+    @Nullable AccessLog accessLog;
     final Map<String, EndpointCounts> counts = new ConcurrentHashMap<>();
     private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
     private final long idleTimer;

@@ -63,6 +63,7 @@ public final class BalancerServer {
     private final ContextInternal context;
     private final Map<Binding, Frontend> frontends = new HashMap<>();
     private volatile @Nullable Balancer balancer;
+    private volatile @Nullable AccessLog accessLog;
     private Future<?> lastCall = Future.succeededFuture();
     private boolean closed;
 
@@ -110,6 +111,11 @@ public final class BalancerServer {
         return running == null ? Map.of() : Map.copyOf(running.counts);
     }
 
+    /** Sets the access log, or none, from the next {@link #apply} on. */
+    public void logTo(@Nullable AccessLog log) {
+        accessLog = log;
+    }
+
     /** Closes all listeners and connections. */
     public Future<Void> close() {
         return inOrder(
@@ -142,6 +148,7 @@ public final class BalancerServer {
     private Future<?> reconcile(BalancerConfig config, Set<Side> sides) {
         Balancer shared = balancer == null ? new Balancer(environment, context) : balancer;
         balancer = shared;
+        shared.accessLog = accessLog;
         shared.update(config.targetGroups());
         var attributes = new Attributes(config.attributes());
         Map<Binding, Listener> wanted = new LinkedHashMap<>();

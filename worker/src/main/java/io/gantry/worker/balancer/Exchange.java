@@ -1,11 +1,13 @@
 package io.gantry.worker.balancer;
 
+import io.gantry.worker.balancer.core.AccessLogEntry;
 import io.gantry.worker.balancer.core.HttpSettings;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import java.time.Instant;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ final class Exchange implements Upstream.User {
     final HttpServerResponse response;
     final HttpSettings settings;
 
+    /** Null without an access log. */
+    final @Nullable AccessLogEntry entry;
+
     /** Runs once, however the exchange ends. */
     Runnable onFinish = () -> {};
 
@@ -31,6 +36,7 @@ final class Exchange implements Upstream.User {
     long deadlineMillis = Long.MAX_VALUE;
 
     private long activeMillis = Balancer.nowMillis();
+    private final @Nullable AccessLog accessLog;
     private boolean finished;
     private boolean closeAfter;
 
@@ -40,6 +46,8 @@ final class Exchange implements Upstream.User {
         this.request = request;
         response = request.response();
         settings = frontend.settings();
+        accessLog = frontend.balancer.accessLog;
+        entry = accessLog == null ? null : new AccessLogEntry(Instant.now());
     }
 
     /** Routes as soon as the client has read enough of the earlier responses. */
@@ -122,6 +130,9 @@ final class Exchange implements Upstream.User {
 
     /** Adds the headers that every response of this listener has. */
     void completeHead() {
+        if (entry != null) {
+            entry.status = response.getStatusCode();
+        }
         settings.responseHeaders()
                 .forEach(header -> response.putHeader(header.getKey(), header.getValue()));
         if (client.isExpired()) {
@@ -141,6 +152,9 @@ final class Exchange implements Upstream.User {
 
     /** Ends the response, and discards what is left of the request. */
     void end(@Nullable Buffer last) {
+        if (entry != null && last != null) {
+            entry.sentBytes += last.length();
+        }
         finish();
         var written = last == null ? response.end() : response.end(last);
         if (closeAfter) {
@@ -171,6 +185,9 @@ final class Exchange implements Upstream.User {
         finished = true;
         client.finished(this);
         onFinish.run();
+        if (accessLog != null && entry != null) {
+            accessLog.write(this, entry);
+        }
         return true;
     }
 }

@@ -12,6 +12,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.HostAndPort;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -100,6 +101,10 @@ final class Forwarding {
     }
 
     private void begin() {
+        if (exchange.entry != null) {
+            exchange.entry.targetGroupArn = group.config().arn();
+            exchange.entry.traceId = headers.get("X-Amzn-Trace-Id");
+        }
         exchange.onFinish = this::finished;
         exchange.timeoutStatus =
                 () -> outbound != null && !requestEnded && !outbound.writeQueueFull() ? 408 : 504;
@@ -138,6 +143,9 @@ final class Forwarding {
         }
         target = chosen;
         chosen.acquire(exchange);
+        if (exchange.entry != null) {
+            exchange.entry.target = chosen.target.address() + ':' + chosen.target.port();
+        }
         String uri =
                 request.uri().startsWith("/")
                         ? request.uri()
@@ -161,6 +169,9 @@ final class Forwarding {
             return;
         }
         outbound = opened;
+        if (exchange.entry != null) {
+            exchange.entry.sentToTarget = Instant.now();
+        }
         headSent = false;
         boolean pooled = chosen.markUsed(opened.connection());
         if (!pooled) {
@@ -274,6 +285,11 @@ final class Forwarding {
             return;
         }
         response.setStatusCode(status);
+        if (exchange.entry != null) {
+            exchange.entry.targetResponded = Instant.now();
+            exchange.entry.targetStatus = Integer.toString(status);
+            exchange.entry.status = status;
+        }
         Stickiness.setCookies(forward, group, chosen, request.headers(), response.headers());
         if (status == 101) {
             upgrade(chosen, answer);

@@ -173,6 +173,9 @@ final class HttpFrontend implements Frontend {
             exchange.closeAfterResponse();
         }
         ListenerRule rule = rules.match(head);
+        if (exchange.entry != null && rule != null) {
+            exchange.entry.matched(rule);
+        }
         if (rule != null && rule.forward() != null) {
             Forwarding.start(exchange, rule.forward(), authority);
         } else if (rule != null && rule.redirect() != null) {

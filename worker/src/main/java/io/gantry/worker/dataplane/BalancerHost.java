@@ -8,6 +8,7 @@ import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.NodeReport;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
 import io.gantry.worker.dataplane.DataPlaneFiles.Status;
+import io.gantry.worker.logs.SpoolShipper;
 import io.gantry.worker.network.VpcNetworks;
 import io.gantry.worker.network.WiredNode;
 import java.io.IOException;
@@ -40,6 +41,7 @@ public final class BalancerHost implements AutoCloseable {
     private final VpcNetworks networks;
     private final Consumer<GantryBalancerMessage> reports;
     private final BooleanSupplier connected;
+    private final SpoolShipper accessLogs;
     private final LoopThread loop = new LoopThread("balancers");
     private final AtomicReference<@Nullable GantryNetworkMessage> pending = new AtomicReference<>();
 
@@ -60,7 +62,9 @@ public final class BalancerHost implements AutoCloseable {
             Path workerDirectory,
             VpcNetworks networks,
             Consumer<GantryBalancerMessage> reports,
-            BooleanSupplier connected) {
+            BooleanSupplier connected,
+            SpoolShipper accessLogs) {
+        this.accessLogs = accessLogs;
         process = new DataPlaneProcess(workerDirectory);
         files = process.files();
         this.networks = networks;
@@ -140,6 +144,7 @@ public final class BalancerHost implements AutoCloseable {
         try {
             if (Files.exists(files.desired())) {
                 supervise();
+                accessLogs.poll(files.accessLogs());
             }
             report();
         } catch (IOException | RuntimeException failure) {

@@ -53,6 +53,11 @@ record DataPlaneFiles(Path directory) {
         return directory.resolve("connected");
     }
 
+    /** The data plane adds files, and the worker ships them. */
+    Path accessLogs() {
+        return directory.resolve("access-logs");
+    }
+
     Path log() {
         return directory.resolve("data-plane.log");
     }

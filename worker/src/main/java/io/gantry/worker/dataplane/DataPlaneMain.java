@@ -94,7 +94,12 @@ public final class DataPlaneMain {
         for (WiredNode wired : desired.nodes()) {
             served.computeIfAbsent(
                             wired.node().id(),
-                            _ -> new ServedNode(host, SharedListeners.ofMachine(), wired))
+                            _ ->
+                                    new ServedNode(
+                                            host,
+                                            SharedListeners.ofMachine(),
+                                            files.accessLogs(),
+                                            wired))
                     .reconcile(wired, desired.sequence());
         }
         keepalived.reconcile(

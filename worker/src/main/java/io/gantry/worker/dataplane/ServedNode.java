@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.BindException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -45,6 +46,7 @@ final class ServedNode implements AutoCloseable {
 
     private final Vertx host;
     private final SharedListeners shared;
+    private final NodeAccessLog accessLog;
     private volatile WiredNode wired;
     private volatile Map<Integer, Integer> localPorts = Map.of();
     private volatile List<TargetReport> targets = List.of();
@@ -57,7 +59,8 @@ final class ServedNode implements AutoCloseable {
     private long currentAtNanos = System.nanoTime() - MAX_LAG.toNanos();
     private long retryAtNanos = System.nanoTime();
 
-    ServedNode(Vertx host, SharedListeners shared, WiredNode wired) {
+    ServedNode(Vertx host, SharedListeners shared, Path accessLogs, WiredNode wired) {
+        accessLog = new NodeAccessLog(accessLogs);
         this.host = host;
         this.shared = shared;
         this.wired = wired;
@@ -92,6 +95,7 @@ final class ServedNode implements AutoCloseable {
         boolean wasStale = stale;
         stale = now - currentAtNanos >= MAX_LAG.toNanos();
         BalancerConfig config = node.config();
+        accessLog.reconcile(config);
         if (!config.equals(applied)
                 || stale != wasStale
                 || (error != null && now - retryAtNanos >= 0)) {
@@ -116,6 +120,7 @@ final class ServedNode implements AutoCloseable {
         applied = config;
         try {
             BalancerServer server = server();
+            server.logTo(accessLog.log());
             boolean emulated = wired.namespace() == null;
             Map<Integer, Integer> ports = emulated ? Map.of() : BalancerFronts.localPorts(config);
             // The tasks of a worker that is down cannot be sent to another node, so a stale one
@@ -204,5 +209,6 @@ final class ServedNode implements AutoCloseable {
         } catch (Exception failure) {
             log.atWarn().setCause(failure).log("load balancer not closed");
         }
+        accessLog.close();
     }
 }

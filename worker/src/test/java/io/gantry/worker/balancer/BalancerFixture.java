@@ -136,6 +136,12 @@ final class BalancerFixture implements AutoCloseable {
                 null);
     }
 
+    BlockingQueue<String> accessLog(String arn) {
+        var lines = new LinkedBlockingQueue<String>();
+        server.logTo(new AccessLog(arn, lines::add));
+        return lines;
+    }
+
     void serve(Target... targets) {
         serve(Protocol.HTTP, group("g", Map.of(), targets));
     }

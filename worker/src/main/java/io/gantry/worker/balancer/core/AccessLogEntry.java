@@ -1,5 +1,6 @@
 package io.gantry.worker.balancer.core;
 
+import io.gantry.common.traffic.ListenerRule;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,9 +26,7 @@ public final class AccessLogEntry {
     public String cipher = "-";
     public String tlsProtocol = "-";
     public @Nullable String serverName;
-    public String rulePriority = "-";
-    public @Nullable String action;
-    public @Nullable String redirectUrl;
+    public @Nullable String location;
     public String targetGroupArn = "-";
     public @Nullable String traceId;
     public String target = "-";
@@ -39,9 +38,19 @@ public final class AccessLogEntry {
     public long sentBytes;
 
     private final Instant received;
+    private String rulePriority = "-";
+    private @Nullable String action;
 
     public AccessLogEntry(Instant received) {
         this.received = received;
+    }
+
+    public void matched(ListenerRule rule) {
+        rulePriority = rule.priority().equals("default") ? "0" : rule.priority();
+        action =
+                rule.forward() != null
+                        ? "forward"
+                        : rule.redirect() != null ? "redirect" : "fixed-response";
     }
 
     /** The line of a request that has ended; it has only printable ASCII. */
@@ -69,10 +78,10 @@ public final class AccessLogEntry {
                 quote(traceId),
                 quote(serverName),
                 quote(null),
-                rulePriority.equals("default") ? "0" : rulePriority,
+                rulePriority,
                 TIME.format(received),
                 quote(action),
-                quote(redirectUrl),
+                quote("redirect".equals(action) ? location : null),
                 quote(null),
                 quote(target),
                 quote(targetStatus),
