@@ -2,6 +2,7 @@ package io.gantry.worker.docker;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
@@ -64,14 +65,20 @@ final class PauseContainers {
             log.atTrace().addKeyValue("id", id).log("namespaces are held already");
         }
         if (vpc != null && vpc.enforced()) {
-            settings.networks().attach(task, pid(id));
+            InspectContainerResponse pause = client.inspectContainerCmd(id).exec();
+            String hosts = pause.getHostsPath();
+            settings.networks()
+                    .attach(
+                            task,
+                            pid(id, pause),
+                            hosts == null || hosts.isEmpty() ? null : Path.of(hosts));
         }
         return id;
     }
 
     /** The engine's process ids mean nothing to a worker on another host or in a PID namespace. */
-    private long pid(String id) throws IOException {
-        Long pid = client.inspectContainerCmd(id).exec().getState().getPidLong();
+    private static long pid(String id, InspectContainerResponse pause) throws IOException {
+        Long pid = pause.getState().getPidLong();
         Path cgroup = Path.of("/proc/" + pid + "/cgroup");
         if (pid == null || !Files.exists(cgroup) || !Files.readString(cgroup).contains(id)) {
             throw TaskNetworks.failure(

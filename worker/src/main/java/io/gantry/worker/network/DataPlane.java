@@ -219,6 +219,19 @@ public final class DataPlane {
         }
     }
 
+    /**
+     * Names the namespace of a process, so that it is found without the process id, which may be
+     * reused.
+     */
+    Path nameNamespace(Interface eni, long pid) throws IOException {
+        String name = names.taskNamespace(eni);
+        Path namespace = NetworkNames.NAMESPACES.resolve(name);
+        if (!Files.exists(namespace)) {
+            host.run("", "ip", "netns", "attach", name, Long.toString(pid));
+        }
+        return namespace;
+    }
+
     /** Creates and connects a namespace for the interface, unless it has one. */
     Path createNamespace(VpcNetwork vpc, Interface eni, String mac) throws IOException {
         String name = names.taskNamespace(eni);

@@ -41,13 +41,12 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration RETRY = Duration.ofSeconds(2);
     private static final Duration RESOLVER_POLL = Duration.ofMillis(200);
-    private static final String WITH_RESOLVER =
-            "mount --bind \"$0\" /etc/resolv.conf && exec \"$@\"";
 
     private final NetworkSettings settings;
     private final Path directory;
     private final IntSupplier endpointPort;
     private final Tunnel tunnel;
+    private final ServiceConnectTasks serviceConnect;
 
     /** Null if awsvpc is emulated. */
     private final @Nullable DataPlane plane;
@@ -75,6 +74,7 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
     public VpcNetworks(NetworkSettings settings, Path directory, IntSupplier endpointPort) {
         this.settings = settings;
         this.directory = directory.toAbsolutePath();
+        serviceConnect = new ServiceConnectTasks(this.directory.resolve("service-connect"));
         this.endpointPort = endpointPort;
         tunnel = new Tunnel(settings.tunnelAddress(), settings.tunnelPort());
         plane = dataPlane(settings, tunnel);
@@ -110,6 +110,10 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         } catch (IOException failure) {
             throw new IllegalStateException(failure.getMessage(), failure);
         }
+    }
+
+    public ServiceConnectTasks serviceConnect() {
+        return serviceConnect;
     }
 
     /** The attributes with which the worker registers. */
@@ -193,6 +197,10 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
     public Addresses await(AcsTask task) throws InterruptedException {
         Attachment attachment = attachment(task);
         Interface eni = attachment.eni();
+        if (plane == null && serviceConnect.contains(eni.task())) {
+            throw TaskNetworks.failure(
+                    "Service Connect needs a worker that runs as root and enforces awsvpc; this one emulates it");
+        }
         String resolver = new LocalVpc(attachment.vpc(), tunnel).resolver();
         return new Addresses(
                 plane != null,
@@ -232,7 +240,8 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
     }
 
     @Override
-    public void attach(AcsTask task, long pid) throws InterruptedException {
+    public void attach(AcsTask task, long pid, @Nullable Path hosts)
+            throws IOException, InterruptedException {
         Attachment attachment = attachment(task);
         Path namespace = Path.of("/proc/" + pid + "/ns/net");
         onLoop(
@@ -241,6 +250,18 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
                             .attach(attachment.vpc(), attachment.eni(), mac(task), namespace);
                     return namespace;
                 });
+        Interface eni = attachment.eni();
+        if (serviceConnect.contains(eni.task())) {
+            if (hosts == null || !Files.isWritable(hosts)) {
+                throw TaskNetworks.failure(
+                        "Service Connect needs to write the pause container's hosts file, which the worker cannot see: "
+                                + hosts);
+            }
+            serviceConnect.join(
+                    eni.task(),
+                    onLoop(() -> Objects.requireNonNull(plane).nameNamespace(eni, pid)),
+                    hosts);
+        }
     }
 
     @Override
@@ -258,16 +279,29 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
                             return Objects.requireNonNull(plane)
                                     .createNamespace(attachment.vpc(), attachment.eni(), mac(task));
                         });
+        var prefix =
+                new ArrayList<>(
+                        List.of(
+                                Shell.require("nsenter"),
+                                "--net=" + namespace,
+                                Shell.require("unshare"),
+                                "--mount",
+                                "--propagation=slave"));
+        prefix.addAll(withFile(resolvConf, "/etc/resolv.conf"));
+        String id = attachment.eni().task();
+        if (serviceConnect.contains(id)) {
+            prefix.addAll(withFile(serviceConnect.join(id, namespace, null), "/etc/hosts"));
+        }
+        return prefix;
+    }
+
+    /** The prefix that runs a command with a file mounted over another. */
+    private static List<String> withFile(Path file, String target) throws IOException {
         return List.of(
-                Shell.require("nsenter"),
-                "--net=" + namespace,
-                Shell.require("unshare"),
-                "--mount",
-                "--propagation=slave",
                 Shell.require("sh"),
                 "-c",
-                WITH_RESOLVER.replace("mount", Shell.require("mount")),
-                resolvConf.toString());
+                Shell.require("mount") + " --bind \"$0\" " + target + " && exec \"$@\"",
+                file.toString());
     }
 
     /**

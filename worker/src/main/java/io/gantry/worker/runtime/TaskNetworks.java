@@ -2,6 +2,7 @@ package io.gantry.worker.runtime;
 
 import io.gantry.common.acs.AcsTask;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ public interface TaskNetworks {
                 }
 
                 @Override
-                public void attach(AcsTask task, long pid) {
+                public void attach(AcsTask task, long pid, @Nullable Path hosts) {
                     throw disabled();
                 }
 
@@ -41,8 +42,14 @@ public interface TaskNetworks {
     /** Waits until the task's VPC and security groups are in effect on this worker. */
     Addresses await(AcsTask task) throws InterruptedException;
 
-    /** Connects the network namespace of a process to the task's VPC, unless it is connected. */
-    void attach(AcsTask task, long pid) throws IOException, InterruptedException;
+    /**
+     * Connects the network namespace of a process to the task's VPC, unless it is connected, and
+     * waits for its Service Connect endpoints.
+     *
+     * @param hosts the hosts file of the task's containers, if the engine names it
+     */
+    void attach(AcsTask task, long pid, @Nullable Path hosts)
+            throws IOException, InterruptedException;
 
     /**
      * Creates and connects a network namespace for the task, unless it has one. The namespace is

@@ -1,8 +1,9 @@
-package io.gantry.control.services.ecs.api; import software.amazon.awssdk.services.ecs.model.Task; import software.amazon.awssdk.services.ecs.model.ServiceConnectServiceResource; import software.amazon.awssdk.services.ecs.model.InvalidParameterException; import software.amazon.awssdk.services.ecs.model.ServiceConnectService; import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest; import software.amazon.awssdk.services.ecs.model.ServiceConnectConfiguration; import software.amazon.awssdk.services.ecs.model.NamespaceNotFoundException; import software.amazon.awssdk.services.ecs.model.Deployment; import io.gantry.control.services.ecs.core.state.ClusterState; import java.util.function.Consumer; import io.gantry.control.services.ecs.core.state.ServiceKey; import java.util.stream.Collectors; import io.gantry.common.model.WorkerId; import java.util.ArrayList; import java.time.Duration; import java.util.List;
+package io.gantry.control.services.ecs.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.common.traffic.ServiceConnectNamespace.Alias;
 import io.gantry.common.traffic.ServiceConnectNamespace.AppProtocol;
@@ -14,10 +15,24 @@ import io.gantry.common.traffic.ServiceConnectNamespace.Settings;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.agent.Told;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.servicediscovery.core.CloudMapState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-
+import software.amazon.awssdk.services.ecs.model.Deployment;
+import software.amazon.awssdk.services.ecs.model.InvalidParameterException;
+import software.amazon.awssdk.services.ecs.model.NamespaceNotFoundException;
+import software.amazon.awssdk.services.ecs.model.ServiceConnectConfiguration;
+import software.amazon.awssdk.services.ecs.model.ServiceConnectService;
+import software.amazon.awssdk.services.ecs.model.ServiceConnectServiceResource;
+import software.amazon.awssdk.services.ecs.model.Task;
+import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 
 @SuppressWarnings("unchecked") // The SDK's builders take several lambdas as an array.
 class ServiceConnectTest extends AwsvpcFixture {
@@ -27,23 +42,43 @@ class ServiceConnectTest extends AwsvpcFixture {
     @BeforeEach
     void createNamespaceAndWorker() {
         worker = WorkerId.parse(id(worker("us-east-1a")));
-        namespace = ecs.updateCluster(r -> r.cluster("demo").serviceConnectDefaults(d -> d.namespace("shop"))).cluster().serviceConnectDefaults().namespace();
+        namespace =
+                ecs.updateCluster(
+                                r ->
+                                        r.cluster("demo")
+                                                .serviceConnectDefaults(d -> d.namespace("shop")))
+                        .cluster()
+                        .serviceConnectDefaults()
+                        .namespace();
         registerWith("http");
     }
 
     private void registerWith(String appProtocol) {
-        register(c -> c.portMappings(
-                p -> p.name("web").containerPort(8080).appProtocol(appProtocol),
-                p -> p.name("raw").containerPort(9000),
-                p -> p.name("udp").containerPort(53).protocol("udp")));
+        register(
+                c ->
+                        c.portMappings(
+                                p -> p.name("web").containerPort(8080).appProtocol(appProtocol),
+                                p -> p.name("raw").containerPort(9000),
+                                p -> p.name("udp").containerPort(53).protocol("udp")));
     }
 
-    private static ServiceConnectConfiguration serving(Consumer<ServiceConnectService.Builder> change) {
-        return ServiceConnectConfiguration.builder().enabled(true).services(s -> change.accept(s.portName("web").clientAliases(a -> a.port(80)))).build();
+    private static ServiceConnectConfiguration serving(
+            Consumer<ServiceConnectService.Builder> change) {
+        return ServiceConnectConfiguration.builder()
+                .enabled(true)
+                .services(s -> change.accept(s.portName("web").clientAliases(a -> a.port(80))))
+                .build();
     }
 
     private void create(String name, ServiceConnectConfiguration configuration) {
-        ecs.createService(r -> r.cluster("demo").serviceName(name).taskDefinition("web").desiredCount(name.equals("web") ? 2 : 0).networkConfiguration(in(A)).serviceConnectConfiguration(configuration));
+        ecs.createService(
+                r ->
+                        r.cluster("demo")
+                                .serviceName(name)
+                                .taskDefinition("web")
+                                .desiredCount(name.equals("web") ? 2 : 0)
+                                .networkConfiguration(in(A))
+                                .serviceConnectConfiguration(configuration));
     }
 
     private void update(Consumer<UpdateServiceRequest.Builder> change) {
@@ -53,7 +88,8 @@ class ServiceConnectTest extends AwsvpcFixture {
     private void pass(int seconds) {
         for (int second = 0; second < seconds; second++) {
             office.reconcile(new ServiceKey("demo", "web"));
-            Told.orders(office.log.state(), worker).forEach((task, status) -> office.report(task.toString(), status));
+            Told.orders(office.log.state(), worker)
+                    .forEach((task, status) -> office.report(task.toString(), status));
             office.time.advance(Duration.ofSeconds(1));
             office.submit(new Command.Tick());
         }
@@ -68,26 +104,58 @@ class ServiceConnectTest extends AwsvpcFixture {
     }
 
     private List<String> ready() {
-        return endpoint().pools().stream().flatMap(pool -> pool.servers().stream()).filter(Server::ready).map(Server::task).toList();
+        return endpoint().pools().stream()
+                .flatMap(pool -> pool.servers().stream())
+                .filter(Server::ready)
+                .map(Server::task)
+                .toList();
     }
 
     private List<String> discoveryArns() {
-        return CloudMapState.SERVICES.list(office.log.state(), "").map(row -> row.model().service().arn()).toList();
+        return CloudMapState.SERVICES
+                .list(office.log.state(), "")
+                .map(row -> row.model().service().arn())
+                .toList();
     }
 
     private void assertRejected(String message, ServiceConnectConfiguration configuration) {
-        assertThatThrownBy(() -> create("other", configuration)).isInstanceOf(InvalidParameterException.class).hasMessageContaining(message);
+        assertThatThrownBy(() -> create("other", configuration))
+                .isInstanceOf(InvalidParameterException.class)
+                .hasMessageContaining(message);
     }
 
     @Test
     void aClusterCreatesItsDefaultNamespaceOnce() {
         assertThat(namespace).matches("arn:aws:servicediscovery:.*:namespace/ns-\\w+");
         for (String reference : List.of("shop", namespace)) {
-            assertThat(ecs.createCluster(r -> r.clusterName("c" + reference.length()).serviceConnectDefaults(d -> d.namespace(reference))).cluster().serviceConnectDefaults().namespace()).isEqualTo(namespace);
+            assertThat(
+                            ecs.createCluster(
+                                            r ->
+                                                    r.clusterName("c" + reference.length())
+                                                            .serviceConnectDefaults(
+                                                                    d -> d.namespace(reference)))
+                                    .cluster()
+                                    .serviceConnectDefaults()
+                                    .namespace())
+                    .isEqualTo(namespace);
         }
-        assertThatThrownBy(() -> ecs.createCluster(r -> r.serviceConnectDefaults(d -> d.namespace(namespace + "0")))).isInstanceOf(NamespaceNotFoundException.class);
+        assertThatThrownBy(
+                        () ->
+                                ecs.createCluster(
+                                        r ->
+                                                r.serviceConnectDefaults(
+                                                        d -> d.namespace(namespace + "0"))))
+                .isInstanceOf(NamespaceNotFoundException.class);
 
-        assertThat(ecs.updateCluster(r -> r.cluster("demo").serviceConnectDefaults(d -> d.namespace(""))).cluster().serviceConnectDefaults()).isNull();
+        assertThat(
+                        ecs.updateCluster(
+                                        r ->
+                                                r.cluster("demo")
+                                                        .serviceConnectDefaults(
+                                                                d -> d.namespace("")))
+                                .cluster()
+                                .serviceConnectDefaults())
+                .isNull();
         assertRejected("Namespace is missing", serving(_ -> {}));
     }
 
@@ -98,14 +166,55 @@ class ServiceConnectTest extends AwsvpcFixture {
 
         Deployment shown = service().deployments().getFirst();
         assertThat(shown.serviceConnectConfiguration())
-                .isEqualTo(serving(s -> s.discoveryName("web").clientAliases(a -> a.port(80).dnsName("web.shop"))).toBuilder().namespace(namespace).build());
-        assertThat(shown.serviceConnectResources()).extracting(ServiceConnectServiceResource::discoveryArn).hasSize(1).isEqualTo(discoveryArns());
-        assertThat(ecs.describeServiceRevisions(r -> r.serviceRevisionArns(service().currentServiceRevisions().getFirst().arn())).serviceRevisions().getFirst().serviceConnectConfiguration())
+                .isEqualTo(
+                        serving(
+                                        s ->
+                                                s.discoveryName("web")
+                                                        .clientAliases(
+                                                                a ->
+                                                                        a.port(80)
+                                                                                .dnsName(
+                                                                                        "web.shop")))
+                                .toBuilder()
+                                .namespace(namespace)
+                                .build());
+        assertThat(shown.serviceConnectResources())
+                .extracting(ServiceConnectServiceResource::discoveryArn)
+                .hasSize(1)
+                .isEqualTo(discoveryArns());
+        assertThat(
+                        ecs.describeServiceRevisions(
+                                        r ->
+                                                r.serviceRevisionArns(
+                                                        service()
+                                                                .currentServiceRevisions()
+                                                                .getFirst()
+                                                                .arn()))
+                                .serviceRevisions()
+                                .getFirst()
+                                .serviceConnectConfiguration())
                 .isEqualTo(shown.serviceConnectConfiguration());
         assertThat(endpoint().alias()).isEqualTo(new Alias("web.shop", 80));
-        assertThat(endpoint().settings()).isEqualTo(new Settings("web", AppProtocol.HTTP, 300, 15, "x-amzn-ecs-blue-green-test", null));
+        assertThat(endpoint().settings())
+                .isEqualTo(
+                        new Settings(
+                                "web",
+                                AppProtocol.HTTP,
+                                300,
+                                15,
+                                "x-amzn-ecs-blue-green-test",
+                                null));
         assertThat(endpoint().pools().getFirst().servers())
-                .containsExactlyInAnyOrderElementsOf(tasks().stream().map(task -> new Server(id(task.taskArn()), detail(task, "privateIPv4Address"), 8080, true)).toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        tasks().stream()
+                                .map(
+                                        task ->
+                                                new Server(
+                                                        id(task.taskArn()),
+                                                        detail(task, "privateIPv4Address"),
+                                                        8080,
+                                                        true))
+                                .toList());
 
         ecs.deleteService(r -> r.cluster("demo").service("web").force(true));
         pass(2);
@@ -115,25 +224,47 @@ class ServiceConnectTest extends AwsvpcFixture {
 
     @Test
     void overridesAndTimeoutsReachTheWorker() {
-        create("web", serving(s -> s.portName("raw").ingressPortOverride(9443).timeout(t -> t.idleTimeoutSeconds(7))));
+        create(
+                "web",
+                serving(
+                        s ->
+                                s.portName("raw")
+                                        .ingressPortOverride(9443)
+                                        .timeout(t -> t.idleTimeoutSeconds(7))));
         pass(2);
 
-        assertThat(endpoint().settings()).extracting(Settings::protocol, Settings::idleSeconds).containsExactly(AppProtocol.TCP, 7);
-        assertThat(endpoint().pools().getFirst().servers()).extracting(Server::port).containsExactly(9443, 9443);
-        assertThat(rendered().getFirst().clients().getFirst().ingress()).containsExactly(new Ingress(9443, 9000));
+        assertThat(endpoint().settings())
+                .extracting(Settings::protocol, Settings::idleSeconds)
+                .containsExactly(AppProtocol.TCP, 7);
+        assertThat(endpoint().pools().getFirst().servers())
+                .extracting(Server::port)
+                .containsExactly(9443, 9443);
+        assertThat(rendered().getFirst().clients().getFirst().ingress())
+                .containsExactly(new Ingress(9443, 9000));
     }
 
     @Test
     void servicesAreListedByNamespace() {
-        ecs.createCluster(r -> r.clusterName("second").serviceConnectDefaults(d -> d.namespace("elsewhere")));
+        ecs.createCluster(
+                r -> r.clusterName("second").serviceConnectDefaults(d -> d.namespace("elsewhere")));
         var client = ServiceConnectConfiguration.builder().enabled(true).build();
         List.of("a", "b", "c").forEach(name -> create(name, client));
         create("d", client.toBuilder().namespace("elsewhere").build());
         create("e", null);
 
-        assertThat(ecs.listServicesByNamespacePaginator(r -> r.namespace("shop").maxResults(2)).serviceArns()).map(AwsvpcFixture::id).containsExactly("a", "b", "c");
-        ecs.updateService(r -> r.cluster("demo").service("b").serviceConnectConfiguration(c -> c.enabled(false)));
-        assertThat(ecs.listServicesByNamespace(r -> r.namespace(namespace)).serviceArns()).map(AwsvpcFixture::id).containsExactly("a", "c");
+        assertThat(
+                        ecs.listServicesByNamespacePaginator(r -> r.namespace("shop").maxResults(2))
+                                .serviceArns())
+                .map(AwsvpcFixture::id)
+                .containsExactly("a", "b", "c");
+        ecs.updateService(
+                r ->
+                        r.cluster("demo")
+                                .service("b")
+                                .serviceConnectConfiguration(c -> c.enabled(false)));
+        assertThat(ecs.listServicesByNamespace(r -> r.namespace(namespace)).serviceArns())
+                .map(AwsvpcFixture::id)
+                .containsExactly("a", "c");
     }
 
     @Test
@@ -141,20 +272,56 @@ class ServiceConnectTest extends AwsvpcFixture {
         assertRejected("portName(none) does not refer", serving(s -> s.portName("none")));
         assertRejected("single TCP", serving(s -> s.portName("udp")));
         assertRejected("discoveryName 'A b'", serving(s -> s.discoveryName("A b")));
-        assertRejected("dnsName", serving(s -> s.clientAliases(a -> a.port(80).dnsName("a\n1.2.3.4 b"))));
+        assertRejected(
+                "dnsName", serving(s -> s.clientAliases(a -> a.port(80).dnsName("a\n1.2.3.4 b"))));
         assertRejected("port", serving(s -> s.clientAliases(a -> a.dnsName("a"))));
         assertRejected("between 1 and", serving(s -> s.clientAliases(a -> a.port(0))));
-        assertRejected("at most 1", serving(s -> s.clientAliases(a -> a.port(80), a -> a.port(81))));
+        assertRejected(
+                "at most 1", serving(s -> s.clientAliases(a -> a.port(80), a -> a.port(81))));
         assertRejected("9000 is used more than once", serving(s -> s.ingressPortOverride(9000)));
-        assertRejected("Per request timeout", serving(s -> s.portName("raw").timeout(t -> t.perRequestTimeoutSeconds(1))));
-        assertRejected("services.tls", serving(s -> s.tls(t -> t.issuerCertificateAuthority(a -> a.awsPcaAuthorityArn("arn")))));
-        assertRejected("accessLogConfiguration", serving(_ -> {}).toBuilder().accessLogConfiguration(a -> a.format("JSON")).build());
-        assertRejected("discoveryName x is used more than once",
-                ServiceConnectConfiguration.builder().enabled(true).services(s -> s.portName("web").discoveryName("x"), s -> s.portName("raw").discoveryName("x")).build());
-        assertThatThrownBy(() -> create("other", serving(_ -> {}).toBuilder().namespace("none").build())).isInstanceOf(NamespaceNotFoundException.class);
+        assertRejected(
+                "Per request timeout",
+                serving(s -> s.portName("raw").timeout(t -> t.perRequestTimeoutSeconds(1))));
+        assertRejected(
+                "services.tls",
+                serving(
+                        s ->
+                                s.tls(
+                                        t ->
+                                                t.issuerCertificateAuthority(
+                                                        a -> a.awsPcaAuthorityArn("arn")))));
+        assertRejected(
+                "accessLogConfiguration",
+                serving(_ -> {}).toBuilder().accessLogConfiguration(a -> a.format("JSON")).build());
+        assertRejected(
+                "discoveryName x is used more than once",
+                ServiceConnectConfiguration.builder()
+                        .enabled(true)
+                        .services(
+                                s -> s.portName("web").discoveryName("x"),
+                                s -> s.portName("raw").discoveryName("x"))
+                        .build());
+        assertThatThrownBy(
+                        () ->
+                                create(
+                                        "other",
+                                        serving(_ -> {}).toBuilder().namespace("none").build()))
+                .isInstanceOf(NamespaceNotFoundException.class);
 
-        ecs.registerTaskDefinition(r -> r.family("bridged").containerDefinitions(Office.container("main").memory(16).build()));
-        assertThatThrownBy(() -> ecs.createService(r -> r.cluster("demo").serviceName("b").taskDefinition("bridged").desiredCount(1).serviceConnectConfiguration(c -> c.enabled(true))))
+        ecs.registerTaskDefinition(
+                r ->
+                        r.family("bridged")
+                                .containerDefinitions(Office.container("main").memory(16).build()));
+        assertThatThrownBy(
+                        () ->
+                                ecs.createService(
+                                        r ->
+                                                r.cluster("demo")
+                                                        .serviceName("b")
+                                                        .taskDefinition("bridged")
+                                                        .desiredCount(1)
+                                                        .serviceConnectConfiguration(
+                                                                c -> c.enabled(true))))
                 .hasMessageContaining("only in network mode awsvpc");
         assertThat(discoveryArns()).isEmpty();
     }
@@ -164,12 +331,20 @@ class ServiceConnectTest extends AwsvpcFixture {
         create("web", serving(_ -> {}));
 
         assertRejected("discovery name web is already used", serving(_ -> {}));
-        assertRejected("web.shop:80 is already used by service demo/web", serving(s -> s.discoveryName("x").clientAliases(a -> a.port(80).dnsName("web.shop"))));
+        assertRejected(
+                "web.shop:80 is already used by service demo/web",
+                serving(
+                        s ->
+                                s.discoveryName("x")
+                                        .clientAliases(a -> a.port(80).dnsName("web.shop"))));
         registerWith("grpc");
-        assertThatThrownBy(() -> update(r -> r.taskDefinition("web"))).hasMessageContaining("appProtocol");
+        assertThatThrownBy(() -> update(r -> r.taskDefinition("web")))
+                .hasMessageContaining("appProtocol");
         register(c -> c.portMappings(p -> p.containerPort(8080)));
-        assertThatThrownBy(() -> update(r -> r.taskDefinition("web"))).hasMessageContaining("portName(web)");
-        assertThatThrownBy(() -> update(r -> r.deploymentController(c -> c.type("EXTERNAL")))).hasMessageContaining("Service Connect");
+        assertThatThrownBy(() -> update(r -> r.taskDefinition("web")))
+                .hasMessageContaining("portName(web)");
+        assertThatThrownBy(() -> update(r -> r.deploymentController(c -> c.type("EXTERNAL"))))
+                .hasMessageContaining("Service Connect");
     }
 
     @Test
@@ -181,10 +356,17 @@ class ServiceConnectTest extends AwsvpcFixture {
 
         update(r -> r.serviceConnectConfiguration(serving(s -> s.discoveryName("next"))));
         pass(2);
-        assertThat(rendered().getFirst().endpoints()).extracting(each -> each.alias().dnsName()).containsExactly("next.shop", "web.shop");
-        ecs.stopServiceDeployment(r -> r.serviceDeploymentArn(service().currentServiceDeployment()).stopType("ROLLBACK"));
+        assertThat(rendered().getFirst().endpoints())
+                .extracting(each -> each.alias().dnsName())
+                .containsExactly("next.shop", "web.shop");
+        ecs.stopServiceDeployment(
+                r ->
+                        r.serviceDeploymentArn(service().currentServiceDeployment())
+                                .stopType("ROLLBACK"));
         pass(120);
-        assertThat(rendered().getFirst().endpoints()).extracting(each -> each.alias().dnsName()).containsExactly("web.shop");
+        assertThat(rendered().getFirst().endpoints())
+                .extracting(each -> each.alias().dnsName())
+                .containsExactly("web.shop");
         assertThat(discoveryArns()).hasSize(1);
 
         update(r -> r.serviceConnectConfiguration(c -> c.enabled(false)));
@@ -227,8 +409,15 @@ class ServiceConnectTest extends AwsvpcFixture {
         var seen = new ArrayList<String>();
         for (int second = 0; second < seconds; second++) {
             List<Pool> pools = endpoint().pools();
-            assertThat(pools).allMatch(pool -> pool.production() == 0 || pool.servers().stream().anyMatch(Server::ready));
-            seen.add(pools.stream().map(pool -> pool.production() + "/" + pool.test()).collect(Collectors.joining(" ")));
+            assertThat(pools)
+                    .allMatch(
+                            pool ->
+                                    pool.production() == 0
+                                            || pool.servers().stream().anyMatch(Server::ready));
+            seen.add(
+                    pools.stream()
+                            .map(pool -> pool.production() + "/" + pool.test())
+                            .collect(Collectors.joining(" ")));
             pass(1);
         }
         return seen.stream().distinct().toList();
@@ -237,7 +426,18 @@ class ServiceConnectTest extends AwsvpcFixture {
     private void beginCanary() {
         create("web", serving(_ -> {}));
         pass(60);
-        update(r -> r.forceNewDeployment(true).deploymentConfiguration(d -> d.strategy("CANARY").bakeTimeInMinutes(1).canaryConfiguration(c -> c.canaryPercent(12.5).canaryBakeTimeInMinutes(1))));
+        update(
+                r ->
+                        r.forceNewDeployment(true)
+                                .deploymentConfiguration(
+                                        d ->
+                                                d.strategy("CANARY")
+                                                        .bakeTimeInMinutes(1)
+                                                        .canaryConfiguration(
+                                                                c ->
+                                                                        c.canaryPercent(12.5)
+                                                                                .canaryBakeTimeInMinutes(
+                                                                                        1))));
         assertThat(watch(60)).containsExactly("0/0 1000/1000", "0/1000 1000/0", "125/1000 875/0");
     }
 
@@ -252,10 +452,16 @@ class ServiceConnectTest extends AwsvpcFixture {
     void aRollbackReturnsTheTrafficAtOnce() {
         beginCanary();
         String blue = endpoint().pools().getLast().id();
-        ecs.stopServiceDeployment(r -> r.serviceDeploymentArn(service().currentServiceDeployment()).stopType("ROLLBACK"));
+        ecs.stopServiceDeployment(
+                r ->
+                        r.serviceDeploymentArn(service().currentServiceDeployment())
+                                .stopType("ROLLBACK"));
         office.submit(new Command.Tick());
 
-        assertThat(endpoint().pools()).filteredOn(pool -> pool.production() > 0).extracting(Pool::id).containsExactly(blue);
+        assertThat(endpoint().pools())
+                .filteredOn(pool -> pool.production() > 0)
+                .extracting(Pool::id)
+                .containsExactly(blue);
         assertThat(watch(60)).endsWith("1/1");
     }
 }
