@@ -48,6 +48,9 @@ data-dir: /var/lib/gantry/control-plane
 # strict fails a task whose role does not exist, as AWS does. The same on all nodes.
 #iam: lenient
 
+# New load balancers get names in this domain. The same on all nodes.
+#dns-domain: gantry.example.com
+
 # The key pair that may do everything. If it is there when the cluster is founded, it is read
 # ([default], aws_access_key_id = ..., aws_secret_access_key = ...); every node writes it otherwise.
 #root-credentials: /var/lib/gantry/control-plane/root-credentials

@@ -189,7 +189,8 @@ public final class ControlPlane implements AutoCloseable {
                                         new HookTargets(config.functions()),
                                         config.iam() == ControlPlaneConfig.Iam.STRICT),
                                 address -> outbound.get(address, Duration.ofSeconds(5)),
-                                tls));
+                                tls,
+                                config.dnsDomain()));
         Sessions sessions = logic.ecs().sessions();
 
         metrics.state(() -> ClusterState.of(raft.state()));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *     on all nodes, as the leader's count
  * @param throttling how many requests there may be
  * @param records what this node remembers of the past
+ * @param dnsDomain the domain of the names of new load balancers; null if they get none
  */
 public record ControlPlaneConfig(
         String node,
@@ -51,6 +53,7 @@ public record ControlPlaneConfig(
         String account,
         Auth auth,
         Iam iam,
+        @Nullable String dnsDomain,
         Path rootCredentials,
         Duration stoppedTaskRetention,
         String nodeUrl,
@@ -66,6 +69,9 @@ public record ControlPlaneConfig(
     private static final Duration SHORTEST_RETENTION = Duration.ofHours(1);
     private static final Duration LONGEST_RETENTION = Duration.ofDays(30);
     private static final int DEFAULT_BASE_PORT = 8700;
+    private static final int MAX_DOMAIN_LENGTH = 200;
+    private static final Pattern DOMAIN =
+            Pattern.compile("([a-z0-9][a-z0-9-]{0,62}\\.)*[a-z][a-z0-9-]{0,62}");
 
     public ControlPlaneConfig {
         peers = List.copyOf(peers);
@@ -262,6 +268,7 @@ public record ControlPlaneConfig(
                 account,
                 settings.choice("AUTH", Auth.class, Auth.SIGV4),
                 settings.choice("IAM", Iam.class, Iam.LENIENT),
+                dnsDomain(settings),
                 settings.path("ROOT_CREDENTIALS", data.resolve("root-credentials")),
                 retention(settings),
                 settings.url("NODE_URL", self.url()),
@@ -302,6 +309,21 @@ public record ControlPlaneConfig(
     private static String member(String text) {
         Peer peer = Peer.parse("member=" + text);
         return peer.host() + ':' + peer.basePort();
+    }
+
+    private static @Nullable String dnsDomain(Settings settings) {
+        String text = settings.raw("DNS_DOMAIN");
+        if (text == null) {
+            return null;
+        }
+        String domain = text.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+        if (domain.length() > MAX_DOMAIN_LENGTH || !DOMAIN.matcher(domain).matches()) {
+            settings.refuse(
+                    "DNS_DOMAIN",
+                    "expected a domain of at most %d characters, such as gantry.example.com, not '%s'"
+                            .formatted(MAX_DOMAIN_LENGTH, text));
+        }
+        return domain;
     }
 
     private static Duration retention(Settings settings) {

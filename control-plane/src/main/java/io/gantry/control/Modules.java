@@ -19,6 +19,7 @@ import io.gantry.control.services.codedeploy.CodeDeployModule;
 import io.gantry.control.services.ec2.Ec2Module;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.ecs.agent.ZoneUpdates;
 import io.gantry.control.services.ecs.api.instance.Ec2Instances;
 import io.gantry.control.services.ecs.api.instance.InstancePorts;
 import io.gantry.control.services.ecs.auth.ExecutionRoleLifetime;
@@ -33,6 +34,7 @@ import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.core.IamState;
 import io.gantry.control.services.logs.LogsModule;
 import io.gantry.control.services.logs.core.LogsState;
+import io.gantry.control.services.route53.Route53Module;
 import io.gantry.control.services.route53.core.Route53State;
 import io.gantry.control.services.secretsmanager.SecretsManagerModule;
 import io.gantry.control.services.secretsmanager.core.SecretsState;
@@ -44,6 +46,7 @@ import io.gantry.control.services.sts.StsModule;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.util.LinkedHashMap;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the services. A new service adds its state and its module here, and nowhere else. */
 public final class Modules implements Schema.Source {
@@ -67,7 +70,11 @@ public final class Modules implements Schema.Source {
 
     /** Creates the services of a node. */
     public static List<ServiceModule> of(
-            NodeContext node, EcsModule ecs, DocumentFetcher documents, NodeTls tls) {
+            NodeContext node,
+            EcsModule ecs,
+            DocumentFetcher documents,
+            NodeTls tls,
+            @Nullable String dnsDomain) {
         return List.of(
                 ecs,
                 new CodeDeployModule(ecs.context()),
@@ -76,8 +83,9 @@ public final class Modules implements Schema.Source {
                         new Authorizer(node.replica(), node.clock(), principals()),
                         documents),
                 new Ec2Module(node, new Ec2Instances()),
-                new ElbModule(node, new InstancePorts()),
+                new ElbModule(node, new InstancePorts(), dnsDomain),
                 new AcmModule(node, tls),
+                new Route53Module(node, ZoneUpdates.SOURCES),
                 new CloudMapModule(node),
                 new SsmModule(node),
                 new IamModule(node),

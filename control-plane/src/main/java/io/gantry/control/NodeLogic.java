@@ -19,6 +19,7 @@ import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The services and controllers of a node, independent of what carries its log, requests and time. A
@@ -31,17 +32,19 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
      * @param identity asked only if the installation is new
      * @param documents fetches the keys of identity providers
      * @param tls has the authority that issues requested certificates
+     * @param dnsDomain the domain of the names of load balancers; null if they have none
      */
     public record Choices(
             Supplier<InstallationIdentity> identity,
             Policy policy,
             EcsModule.Settings ecs,
             DocumentFetcher documents,
-            NodeTls tls) {
+            NodeTls tls,
+            @Nullable String dnsDomain) {
         /** For a node without a network. */
         public Choices(
                 Supplier<InstallationIdentity> identity, Policy policy, EcsModule.Settings ecs) {
-            this(identity, policy, ecs, DocumentFetcher.OFFLINE, NodeTls.off());
+            this(identity, policy, ecs, DocumentFetcher.OFFLINE, NodeTls.off(), null);
         }
     }
 
@@ -57,7 +60,8 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
             Supplier<CompletableFuture<Integer>> commonLevel,
             Choices choices) {
         var ecs = new EcsModule(node, choices.ecs());
-        List<ServiceModule> modules = Modules.of(node, ecs, choices.documents(), choices.tls());
+        List<ServiceModule> modules =
+                Modules.of(node, ecs, choices.documents(), choices.tls(), choices.dnsDomain());
         CommandLog commands = node.commands();
         Timers leader = node.loops().leader();
         new ControllerRunner(

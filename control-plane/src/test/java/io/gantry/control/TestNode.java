@@ -80,6 +80,11 @@ public final class TestNode {
 
     /** The same with a given object store. */
     public TestNode(State state, NodeContext.Storage storage) {
+        this(state, storage, null);
+    }
+
+    /** The same with a domain for the names of load balancers. */
+    public TestNode(State state, NodeContext.Storage storage, String dnsDomain) {
         log = new LocalLog(time, state);
         var random = new Random(1 + state.sequence());
         context =
@@ -113,7 +118,8 @@ public final class TestNode {
                                 Policy.DEFAULT,
                                 ecs,
                                 address -> documents.fetch(address),
-                                tls));
+                                tls,
+                                dnsDomain));
         dispatcher =
                 new Dispatcher(
                         unverified(new Callers(log, time, Modules.principals())),

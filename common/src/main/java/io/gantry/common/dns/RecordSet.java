@@ -1,6 +1,7 @@
 package io.gantry.common.dns;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records of one name and type. Unless the routing is simple, a zone may have several such sets.
@@ -10,9 +11,16 @@ import java.util.List;
  * @param ttl in seconds
  * @param values as in a zone file, such as {@code 1 1 8080 web.example.} for SRV
  * @param weight only used by {@link Routing#WEIGHTED}
+ * @param aliasOf another name of the zone, whose records are answered in place of the values
  */
 public record RecordSet(
-        String name, String type, long ttl, List<String> values, Routing routing, long weight) {
+        String name,
+        String type,
+        long ttl,
+        List<String> values,
+        Routing routing,
+        long weight,
+        @Nullable String aliasOf) {
     /** Selects the answer from the sets of a name and type. */
     public enum Routing {
         /** All values. */
@@ -29,15 +37,15 @@ public record RecordSet(
     }
 
     public static RecordSet simple(String name, String type, long ttl, List<String> values) {
-        return new RecordSet(name, type, ttl, values, Routing.SIMPLE, 0);
+        return new RecordSet(name, type, ttl, values, Routing.SIMPLE, 0, null);
     }
 
     public static RecordSet multivalue(String name, String type, long ttl, List<String> values) {
-        return new RecordSet(name, type, ttl, values, Routing.MULTIVALUE, 0);
+        return new RecordSet(name, type, ttl, values, Routing.MULTIVALUE, 0, null);
     }
 
     public static RecordSet weighted(
             String name, String type, long ttl, List<String> values, long weight) {
-        return new RecordSet(name, type, ttl, values, Routing.WEIGHTED, weight);
+        return new RecordSet(name, type, ttl, values, Routing.WEIGHTED, weight, null);
     }
 }

@@ -99,6 +99,7 @@ final class ControlNode implements AutoCloseable {
                         "123456789012",
                         auth,
                         ControlPlaneConfig.Iam.LENIENT,
+                        null,
                         key,
                         Duration.ofHours(1),
                         url.toString(),

@@ -24,11 +24,13 @@ import org.xbill.DNS.Type;
 final class ZoneIndex {
     private static final Logger log = LoggerFactory.getLogger(ZoneIndex.class);
     private static final int MAX_MULTIVALUE_ANSWERS = 8;
+    private static final int MAX_ALIASES = 8;
 
-    private record Choice(RecordSet.Routing routing, long weight, List<Record> records) {}
+    private record Choice(
+            RecordSet.Routing routing, long weight, List<Record> records, @Nullable Name aliasOf) {}
 
     /** The records of one name; none if only names below it have some. */
-    static final class Node {
+    final class Node {
         private final SortedMap<Integer, List<Choice>> types = new TreeMap<>();
 
         /** Whether it has records other than those that every zone has. */
@@ -38,20 +40,33 @@ final class ZoneIndex {
 
         /** Answers {@code ANY} with one type, as RFC 8482 allows. */
         List<Record> select(int type, RandomGenerator random) {
-            List<Choice> choices =
-                    types.get(type == Type.ANY && !types.isEmpty() ? types.firstKey() : type);
+            return select(
+                    type == Type.ANY && !types.isEmpty() ? types.firstKey() : type, random, 0);
+        }
+
+        private List<Record> select(int type, RandomGenerator random, int aliases) {
+            List<Choice> choices = types.get(type);
             if (choices == null) {
                 return List.of();
             }
             RecordSet.Routing routing = choices.getFirst().routing();
+            List<Choice> chosen =
+                    routing == RecordSet.Routing.WEIGHTED
+                            ? List.of(byWeight(choices, random))
+                            : choices;
+            Name alias = chosen.getFirst().aliasOf();
+            if (alias != null) {
+                Node target = nodes.get(alias);
+                return target == null || aliases == MAX_ALIASES
+                        ? List.of()
+                        : target.select(type, random, aliases + 1);
+            }
             var records =
                     new ArrayList<Record>(
-                            routing == RecordSet.Routing.WEIGHTED
-                                    ? byWeight(choices, random).records()
-                                    : choices.stream()
-                                            .flatMap(choice -> choice.records().stream())
-                                            .distinct()
-                                            .toList());
+                            chosen.stream()
+                                    .flatMap(choice -> choice.records().stream())
+                                    .distinct()
+                                    .toList());
             Collections.shuffle(records, random);
             return routing == RecordSet.Routing.MULTIVALUE
                     ? records.subList(0, Math.min(records.size(), MAX_MULTIVALUE_ANSWERS))
@@ -104,14 +119,15 @@ final class ZoneIndex {
         for (Name above = name; !above.equals(origin); above = parent(above)) {
             nodes.computeIfAbsent(above, _ -> new Node());
         }
-        if (records.isEmpty()) {
+        Name alias = set.aliasOf() == null ? null : ZoneFileSyntax.name(set.aliasOf());
+        if (records.isEmpty() && alias == null) {
             return;
         }
         Objects.requireNonNull(nodes.get(name))
                 .types
-                .computeIfAbsent(records.getFirst().getType(), _ -> new ArrayList<>())
-                .add(new Choice(set.routing(), set.weight(), records));
-        if (records.getFirst() instanceof SOARecord soa) {
+                .computeIfAbsent(Type.value(set.type()), _ -> new ArrayList<>())
+                .add(new Choice(set.routing(), set.weight(), records, alias));
+        if (!records.isEmpty() && records.getFirst() instanceof SOARecord soa) {
             long ttl = Math.min(soa.getTTL(), soa.getMinimum());
             negativeAuthority =
                     List.of(ZoneFileSyntax.record(name, "SOA", ttl, set.values().getFirst()));

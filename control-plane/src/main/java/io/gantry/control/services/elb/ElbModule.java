@@ -8,12 +8,14 @@ import io.gantry.control.services.elb.api.ElbOperations;
 import io.gantry.control.services.elb.api.ElbPermissions;
 import io.gantry.control.services.elb.api.PublishedPorts;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the API of Elastic Load Balancing. */
-public record ElbModule(NodeContext node, PublishedPorts ports) implements ServiceModule {
+public record ElbModule(NodeContext node, PublishedPorts ports, @Nullable String dnsDomain)
+        implements ServiceModule {
     @Override
     public List<Api> apis() {
-        return List.of(ElbOperations.api(node, ports));
+        return List.of(ElbOperations.api(node, ports, dnsDomain));
     }
 
     @Override

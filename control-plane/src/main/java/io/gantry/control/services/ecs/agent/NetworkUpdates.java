@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.check.Check;
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.BalancerNode;
@@ -15,15 +16,18 @@ import io.gantry.control.services.elb.core.BalancerNodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a worker the desired state of the VPCs that it has tasks in, and of its balancers, whenever
- * that changes.
+ * Tells a worker the desired state of the VPCs that it has tasks in, of its balancers and of its
+ * zones, whenever that changes.
  */
 final class NetworkUpdates {
+    private final ZoneUpdates zones = new ZoneUpdates();
+    private DnsConfig sentDns = DnsConfig.NONE;
     private List<ClusterState> seen = List.of();
     private State seenRoot = State.EMPTY;
     private @Nullable List<VpcNetwork> sent;
@@ -36,9 +40,20 @@ final class NetworkUpdates {
                 || before.get(BalancerNodes.PLACEMENTS) != after.get(BalancerNodes.PLACEMENTS);
     }
 
-    /** Whether the network of any account and region differs between two root states. */
+    /**
+     * Whether the network or the zones of any account and region differ between two root states.
+     */
     static boolean changed(State before, State after) {
-        if (changedIn(before, after) || BalancerRoutes.changed(before, after)) {
+        return BalancerRoutes.changed(before, after)
+                || changed(
+                        before,
+                        after,
+                        (old, now) -> changedIn(old, now) || ZoneUpdates.changedIn(old, now));
+    }
+
+    /** Whether any account and region differs between two root states, by a given comparison. */
+    static boolean changed(State before, State after, BiPredicate<State, State> differs) {
+        if (differs.test(before, after)) {
             return true;
         } else if (after.regions().equals(before.regions())) {
             return false;
@@ -49,7 +64,7 @@ final class NetworkUpdates {
                         before.regions(),
                         (region, now) -> {
                             State old = before.regions().get(region);
-                            if (old == null || now == null || changedIn(old, now)) {
+                            if (old == null || now == null || differs.test(old, now)) {
                                 changed.set(true);
                             }
                         });
@@ -57,19 +72,23 @@ final class NetworkUpdates {
     }
 
     /** The message to send; null if the worker is up to date or has no awsvpc. */
-    @Nullable AcsMessage next(WorkerStates states, Worker row, CertificateKeys keys) {
+    @Nullable AcsMessage next(
+            State installation, WorkerStates states, Worker row, CertificateKeys keys) {
         State root = states.own().state();
         boolean balanced =
                 root.get(BalancerNodes.PLACEMENTS).size()
                                 + seenRoot.get(BalancerNodes.PLACEMENTS).size()
                         > 0;
         if (!row.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)
-                || (isUnchanged(states.all()) && !(balanced && changed(seenRoot, root)))) {
+                || (isUnchanged(states.all())
+                        && !zones.isStale(installation)
+                        && !(balanced && changed(seenRoot, root)))) {
             return null;
         }
         seenRoot = root;
         seen = states.all();
         var networks = new ArrayList<VpcNetwork>();
+        var taskVpcs = new ArrayList<ZoneUpdates.TaskVpc>();
         for (ClusterState state : seen) {
             state.aliveOn(row.id())
                     .flatMap(
@@ -79,8 +98,23 @@ final class NetworkUpdates {
                     .map(TaskInterface::vpcId)
                     .distinct()
                     .sorted()
-                    .forEach(vpc -> networks.add(TaskInterfaces.network(state.state(), vpc)));
+                    .map(vpc -> TaskInterfaces.network(state.state(), vpc))
+                    .forEach(
+                            vpc -> {
+                                networks.add(vpc);
+                                taskVpcs.add(
+                                        new ZoneUpdates.TaskVpc(
+                                                Check.present(state.realm(), "realm").home(),
+                                                vpc.id(),
+                                                vpc.vni()));
+                            });
         }
+        DnsConfig dns =
+                zones.render(
+                        installation,
+                        row,
+                        Check.present(root.realm(), "realm").account(),
+                        taskVpcs);
         BalancerAssignments balancers = BalancerAssignments.of(root, row.id(), keys);
         for (VpcNetwork vpc : balancers.vpcs()) {
             if (networks.stream().noneMatch(other -> other.vni() == vpc.vni())) {
@@ -88,13 +122,13 @@ final class NetworkUpdates {
             }
         }
         networks.replaceAll(vpc -> BalancerRoutes.addTo(root, vpc));
-        if (networks.equals(sent) && balancers.nodes().equals(sentNodes)) {
+        if (networks.equals(sent) && dns.equals(sentDns) && balancers.nodes().equals(sentNodes)) {
             return null;
         }
         sent = networks;
+        sentDns = dns;
         sentNodes = balancers.nodes();
-        return new AcsMessage.GantryNetworkMessage(
-                networks, sentNodes, DnsConfig.NONE, root.sequence());
+        return new AcsMessage.GantryNetworkMessage(networks, sentNodes, dns, root.sequence());
     }
 
     private boolean isUnchanged(List<ClusterState> states) {

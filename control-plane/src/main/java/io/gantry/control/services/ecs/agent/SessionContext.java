@@ -12,8 +12,13 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What all sessions of a node share, as far as they are of one region and account. */
+/**
+ * What all sessions of a node share, as far as they are of one region and account.
+ *
+ * @param root has the whole installation
+ */
 record SessionContext(
+        Replica root,
         Replica replica,
         CommandLog commands,
         Clock clock,
@@ -33,6 +38,7 @@ record SessionContext(
             CertificateKeys certificates) {
         this(
                 replica,
+                replica,
                 commands,
                 clock,
                 timers,
@@ -46,6 +52,7 @@ record SessionContext(
         return replica.state().isHome(namespace)
                 ? this
                 : new SessionContext(
+                        root,
                         replica.in(namespace),
                         commands.within(namespace),
                         clock,

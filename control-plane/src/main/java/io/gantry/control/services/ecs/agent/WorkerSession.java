@@ -232,7 +232,8 @@ final class WorkerSession {
         }
         WorkerStates states = WorkerStates.of(state.state(), worker);
         // Before the payloads, so that a task's rules are in place when it starts.
-        AcsMessage network = networks.next(states, row, context.certificates());
+        AcsMessage network =
+                networks.next(context.root().state(), states, row, context.certificates());
         if (network != null) {
             agent.send(network);
         }

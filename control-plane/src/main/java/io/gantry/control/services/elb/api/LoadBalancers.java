@@ -11,6 +11,7 @@ import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.VpcRows;
+import io.gantry.control.services.elb.core.BalancerNames;
 import io.gantry.control.services.elb.core.BalancerNodes;
 import io.gantry.control.services.elb.core.ElbCommands;
 import io.gantry.control.services.elb.core.ElbState.BalancerRow;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Subnet;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.AvailabilityZone;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateLoadBalancerRequest;
@@ -51,9 +53,11 @@ final class LoadBalancers {
 
     private LoadBalancers() {}
 
-    static void serve(Operations operations) {
+    static void serve(Operations operations, @Nullable String dnsDomain) {
         operations
-                .writes(CreateLoadBalancerRequest.class, LoadBalancers::create)
+                .writes(
+                        CreateLoadBalancerRequest.class,
+                        (context, request) -> create(context, request, dnsDomain))
                 .reads(DescribeLoadBalancersRequest.class, LoadBalancers::describe)
                 .writes(DeleteLoadBalancerRequest.class, LoadBalancers::delete)
                 .writes(SetSubnetsRequest.class, LoadBalancers::setSubnets)
@@ -63,14 +67,19 @@ final class LoadBalancers {
     }
 
     private static CreateLoadBalancerResponse create(
-            RequestContext context, CreateLoadBalancerRequest request) {
+            RequestContext context, CreateLoadBalancerRequest request, @Nullable String dnsDomain) {
         LoadBalancer wanted = requested(DefaultVpc.include(context.state()), request);
         Resource<BalancerRow> row = BALANCERS.findByName(context.state(), request.name());
         if (row == null || !sameSettings(row.model().balancer(), wanted)) {
             String arn =
                     context.arn(
                             ElbRequests.SERVICE, arnPrefix(request) + ElbRequests.newId(context));
-            var model = new BalancerRow(wanted.toBuilder().loadBalancerArn(arn).build(), Map.of());
+            String dnsName =
+                    dnsDomain == null ? null : BalancerNames.of(request.name(), arn, dnsDomain);
+            var model =
+                    new BalancerRow(
+                            wanted.toBuilder().loadBalancerArn(arn).dnsName(dnsName).build(),
+                            Map.of());
             row =
                     ElbRequests.put(
                             context,

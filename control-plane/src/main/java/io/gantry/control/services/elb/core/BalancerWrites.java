@@ -25,7 +25,9 @@ final class BalancerWrites {
             if (address == null) {
                 return BalancerAddresses.EXHAUSTED;
             }
-            balancer = balancer.toBuilder().dnsName(address).build();
+            if (balancer.dnsName() == null) {
+                balancer = balancer.toBuilder().dnsName(address).build();
+            }
         }
         var references = new ArrayList<String>();
         balancer.availabilityZones()

@@ -33,6 +33,9 @@ public final class Route53State {
 
     public static void declare(Schema.Builder schema) {
         ZONES.declare(schema);
+        schema.tables(Records.TABLE, Records.USAGE)
+                .command("route53.changeRecords", 2, ChangeRecords.class, ChangeRecords::apply)
+                .command("route53.deleteZone", 2, DeleteZone.class, DeleteZone::apply);
     }
 
     /** The id of a zone, from at least 20 random letters or digits. */

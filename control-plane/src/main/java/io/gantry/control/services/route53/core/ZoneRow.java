@@ -31,6 +31,14 @@ public record ZoneRow(
         return new ZoneRow(name, namespaceArn, comment, List.of(vpc), namespaceArn);
     }
 
+    public ZoneRow withComment(@Nullable String changed) {
+        return new ZoneRow(name, callerReference, changed, vpcs, namespaceArn);
+    }
+
+    public ZoneRow withVpcs(List<Vpc> changed) {
+        return new ZoneRow(name, callerReference, comment, changed, namespaceArn);
+    }
+
     public boolean isPrivate() {
         return !vpcs.isEmpty();
     }

@@ -1,0 +1,155 @@
+package io.gantry.control.services.route53.api;
+
+import io.gantry.common.dns.RecordSet.Routing;
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.RequestContext;
+import io.gantry.control.services.elb.core.BalancerNames;
+import io.gantry.control.services.route53.core.ChangeRecords;
+import io.gantry.control.services.route53.core.RecordRow;
+import io.gantry.control.services.route53.core.RecordSource;
+import io.gantry.control.services.route53.core.ZoneRecords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import software.amazon.awssdk.services.route53.model.Change;
+import software.amazon.awssdk.services.route53.model.ChangeAction;
+import software.amazon.awssdk.services.route53.model.ChangeResourceRecordSetsRequest;
+import software.amazon.awssdk.services.route53.model.ChangeResourceRecordSetsResponse;
+import software.amazon.awssdk.services.route53.model.GetChangeRequest;
+import software.amazon.awssdk.services.route53.model.GetChangeResponse;
+import software.amazon.awssdk.services.route53.model.ListResourceRecordSetsRequest;
+import software.amazon.awssdk.services.route53.model.ListResourceRecordSetsResponse;
+import software.amazon.awssdk.services.route53.model.ResourceRecord;
+import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
+
+/** Changes and lists resource record sets. */
+public record RecordSets(List<RecordSource> sources) {
+    private static final int MAX_ITEMS = 300;
+    private static final int MAX_VALUES_PER_BATCH = 1_000;
+    private static final int MAX_CHARACTERS_PER_BATCH = 32_000;
+
+    public void serve(Operations operations) {
+        operations
+                .writes(ChangeResourceRecordSetsRequest.class, RecordSets::change)
+                .reads(ListResourceRecordSetsRequest.class, this::list)
+                .reads(
+                        GetChangeRequest.class,
+                        (_, request) ->
+                                GetChangeResponse.builder()
+                                        .changeInfo(Route53Requests.change(request.id()))
+                                        .build());
+    }
+
+    private static ChangeResourceRecordSetsResponse change(
+            RequestContext context, ChangeResourceRecordSetsRequest request) {
+        ZoneRecords zone = Route53Requests.zone(context, request.hostedZoneId());
+        Route53Requests.requireUnmanaged(zone);
+        List<Change> requested = request.changeBatch().changes();
+        validateSize(requested);
+        var validator =
+                new RecordValidator(
+                        zone.id(),
+                        zone.model().name(),
+                        BalancerNames.addresses(
+                                Route53Requests.root(context), context.region().account()::equals));
+        var changes = new ArrayList<ChangeRecords.Change>();
+        var problems = new ArrayList<String>();
+        for (Change change : requested) {
+            try {
+                changes.add(validator.validate(change));
+            } catch (IllegalArgumentException invalid) {
+                problems.add(String.valueOf(invalid.getMessage()));
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw AwsErrors.of(ChangeRecords.invalid(problems));
+        }
+        context.commit(new ChangeRecords(zone.id(), changes));
+        return ChangeResourceRecordSetsResponse.builder()
+                .changeInfo(Route53Requests.committed(context, request.changeBatch().comment()))
+                .build();
+    }
+
+    /** An UPSERT counts twice, and an alias as one value. */
+    private static void validateSize(List<Change> changes) {
+        long values = 0;
+        long characters = 0;
+        for (Change change : changes) {
+            long factor = change.action() == ChangeAction.UPSERT ? 2 : 1;
+            List<ResourceRecord> records = change.resourceRecordSet().resourceRecords();
+            values += factor * Math.max(1, records.size());
+            characters += factor * records.stream().mapToLong(each -> each.value().length()).sum();
+        }
+        if (values > MAX_VALUES_PER_BATCH || characters > MAX_CHARACTERS_PER_BATCH) {
+            throw AwsErrors.of(
+                    ChangeRecords.invalid(
+                            List.of(
+                                    values > MAX_VALUES_PER_BATCH
+                                            ? "Number of records limit of %d exceeded."
+                                                    .formatted(MAX_VALUES_PER_BATCH)
+                                            : "RDATA character limit of %d exceeded."
+                                                    .formatted(MAX_CHARACTERS_PER_BATCH))));
+        }
+    }
+
+    private ListResourceRecordSetsResponse list(
+            RequestContext context, ListResourceRecordSetsRequest request) {
+        ZoneRecords zone = Route53Requests.zone(context, request.hostedZoneId());
+        int max = Route53Requests.maxItems(request.maxItems(), MAX_ITEMS);
+        String name = request.startRecordName();
+        String type = request.startRecordTypeAsString();
+        String identifier = request.startRecordIdentifier();
+        if ((name == null && type != null) || (type == null && identifier != null)) {
+            throw Route53Requests.invalid(
+                    "The input is not valid: a type requires a name, and an identifier a type.");
+        }
+        String from =
+                name == null
+                        ? zone.id() + '/'
+                        : RecordRow.key(
+                                zone.id(),
+                                DomainNames.escape(name),
+                                Objects.requireNonNullElse(type, ""),
+                                Objects.requireNonNullElse(identifier, ""));
+        List<RecordRow> rows = zone.list(sources, from, max + 1);
+        var response =
+                ListResourceRecordSetsResponse.builder()
+                        .resourceRecordSets(
+                                rows.stream().limit(max).map(RecordSets::described).toList())
+                        .isTruncated(rows.size() > max)
+                        .maxItems(Integer.toString(max));
+        if (rows.size() > max) {
+            ResourceRecordSet next = described(rows.get(max));
+            response.nextRecordName(next.name())
+                    .nextRecordType(next.typeAsString())
+                    .nextRecordIdentifier(next.setIdentifier());
+        }
+        return response.build();
+    }
+
+    private static ResourceRecordSet described(RecordRow row) {
+        var set =
+                ResourceRecordSet.builder()
+                        .name(row.name())
+                        .type(row.type())
+                        .setIdentifier(row.routing() == Routing.SIMPLE ? null : row.setIdentifier())
+                        .weight(row.routing() == Routing.WEIGHTED ? row.weight() : null)
+                        .multiValueAnswer(row.routing() == Routing.MULTIVALUE ? true : null);
+        RecordRow.Alias alias = row.alias();
+        if (alias == null) {
+            set.ttl(row.ttl())
+                    .resourceRecords(
+                            row.values().stream()
+                                    .map(value -> ResourceRecord.builder().value(value).build())
+                                    .toList());
+        } else {
+            set.aliasTarget(
+                    target ->
+                            target.hostedZoneId(alias.hostedZoneId())
+                                    .dnsName(alias.dnsName())
+                                    .evaluateTargetHealth(alias.evaluateTargetHealth()));
+        }
+        return set.build();
+    }
+}
