@@ -6,6 +6,7 @@ import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.NodeReport;
+import io.gantry.common.traffic.ServiceConnectNamespace;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -332,12 +333,17 @@ public sealed interface AcsMessage {
      * @param sequence the number of the last command of the state that it was rendered from
      */
     record GantryNetworkMessage(
-            List<VpcNetwork> vpcs, List<BalancerNode> balancers, DnsConfig dns, long sequence)
+            List<VpcNetwork> vpcs,
+            List<BalancerNode> balancers,
+            DnsConfig dns,
+            List<ServiceConnectNamespace> serviceConnect,
+            long sequence)
             implements AcsMessage {
         public GantryNetworkMessage {
             vpcs = List.copyOf(vpcs);
             balancers = List.copyOf(balancers);
             dns = Objects.requireNonNullElse(dns, DnsConfig.NONE);
+            serviceConnect = Objects.requireNonNullElse(serviceConnect, List.of());
         }
     }
 

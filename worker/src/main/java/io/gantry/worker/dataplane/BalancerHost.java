@@ -75,6 +75,8 @@ public final class BalancerHost implements AutoCloseable {
 
     /** Replaces the desired state of VPCs and balancers; returns at once. */
     public void update(GantryNetworkMessage message) {
+        // First, because a task starts as soon as its VPC is applied.
+        networks.serviceConnect().update(message.serviceConnect());
         networks.update(message.vpcs(), message.dns());
         pending.set(message);
         loop.run(this::reconcile);
@@ -112,13 +114,20 @@ public final class BalancerHost implements AutoCloseable {
 
     private void apply(GantryNetworkMessage message, Map<String, String> errors)
             throws IOException, InterruptedException {
+        networks.serviceConnect().removeStale();
         boolean running = Files.exists(files.desired());
         List<WiredNode> wired =
                 running || !message.balancers().isEmpty()
                         ? networks.wire(message.balancers(), errors)
                         : List.of();
         var desired =
-                new Desired(message.sequence(), wired, networks.nameServers(message.dns(), errors));
+                new Desired(
+                        message.sequence(),
+                        wired,
+                        networks.nameServers(message.dns(), errors),
+                        new ServedClients.Desired(
+                                networks.serviceConnect().directory().toString(),
+                                message.serviceConnect()));
         if (!desired.isEmpty() || !message.balancers().isEmpty()) {
             PrivateDirectory.ensure(files.directory());
             DataPlaneFiles.write(files.desired(), desired);

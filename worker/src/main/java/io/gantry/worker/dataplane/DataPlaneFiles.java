@@ -23,16 +23,25 @@ record DataPlaneFiles(Path directory) {
      *
      * @param sequence the control plane's position in its log; orders the files of two workers
      */
-    record Desired(long sequence, List<WiredNode> nodes, List<WiredNameServer> nameServers) {
-        static final Desired NOTHING = new Desired(0, List.of(), List.of());
+    record Desired(
+            long sequence,
+            List<WiredNode> nodes,
+            List<WiredNameServer> nameServers,
+            ServedClients.Desired serviceConnect) {
+        static final Desired NOTHING =
+                new Desired(0, List.of(), List.of(), ServedClients.Desired.NOTHING);
 
         Desired {
             nameServers = Objects.requireNonNullElse(nameServers, List.of());
+            serviceConnect =
+                    Objects.requireNonNullElse(serviceConnect, ServedClients.Desired.NOTHING);
         }
 
         /** Whether there is nothing to serve, so that no process is needed. */
         boolean isEmpty() {
-            return nodes.isEmpty() && nameServers.isEmpty();
+            return nodes.isEmpty()
+                    && nameServers.isEmpty()
+                    && serviceConnect.namespaces().isEmpty();
         }
     }
 
@@ -56,6 +65,10 @@ record DataPlaneFiles(Path directory) {
     /** The data plane adds files, and the worker ships them. */
     Path accessLogs() {
         return directory.resolve("access-logs");
+    }
+
+    Path serviceConnectCounts() {
+        return directory.resolve("service-connect-counts.json");
     }
 
     Path log() {

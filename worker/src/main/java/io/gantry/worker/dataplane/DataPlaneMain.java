@@ -30,6 +30,7 @@ public final class DataPlaneMain {
     private final Vertx host = Transports.inHost();
     private final Map<String, ServedNode> served = new TreeMap<>();
     private final ServedNames names = new ServedNames();
+    private final ServedClients clients;
     private Desired desired = Desired.NOTHING;
     private String desiredVersion = "";
     private @Nullable Status written;
@@ -37,6 +38,7 @@ public final class DataPlaneMain {
 
     private DataPlaneMain(DataPlaneFiles files) {
         this.files = files;
+        clients = new ServedClients(files.serviceConnectCounts());
         keepalived = new Keepalived(files.directory());
     }
 
@@ -67,6 +69,7 @@ public final class DataPlaneMain {
             Thread.sleep(POLL);
         }
         names.close();
+        clients.close();
         keepalived.close();
         served.values().forEach(ServedNode::close);
         log.atInfo().log("data plane stopped");
@@ -114,6 +117,7 @@ public final class DataPlaneMain {
             DataPlaneFiles.write(files.status(), status);
             written = status;
         }
+        clients.reconcile(desired.serviceConnect());
     }
 
     private NodeReport report(ServedNode node) {

@@ -104,7 +104,9 @@ public final class DataPlaneProcess {
     public void desire(long sequence, List<WiredNode> nodes) throws IOException {
         PrivateDirectory.ensure(files.directory());
         DataPlaneFiles.write(
-                files.desired(), new DataPlaneFiles.Desired(sequence, nodes, List.of()));
+                files.desired(),
+                new DataPlaneFiles.Desired(
+                        sequence, nodes, List.of(), ServedClients.Desired.NOTHING));
     }
 
     /** Ends the process, if there is one, and waits for that. */

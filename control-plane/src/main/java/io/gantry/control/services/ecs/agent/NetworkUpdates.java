@@ -5,10 +5,12 @@ import io.gantry.common.check.Check;
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.BalancerNode;
+import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.acm.CertificateKeys;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.elb.core.BalancerConfigs;
@@ -32,6 +34,7 @@ final class NetworkUpdates {
     private State seenRoot = State.EMPTY;
     private @Nullable List<VpcNetwork> sent;
     private List<BalancerNode> sentNodes = List.of();
+    private List<ServiceConnectNamespace> sentServiceConnect = List.of();
 
     @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
     private static boolean changedIn(State before, State after) {
@@ -48,7 +51,10 @@ final class NetworkUpdates {
                 || changed(
                         before,
                         after,
-                        (old, now) -> changedIn(old, now) || ZoneUpdates.changedIn(old, now));
+                        (old, now) ->
+                                changedIn(old, now)
+                                        || ZoneUpdates.changedIn(old, now)
+                                        || ServiceConnectNamespaces.changed(old, now));
     }
 
     /** Whether any account and region differs between two root states, by a given comparison. */
@@ -122,21 +128,32 @@ final class NetworkUpdates {
             }
         }
         networks.replaceAll(vpc -> BalancerRoutes.addTo(root, vpc));
-        if (networks.equals(sent) && dns.equals(sentDns) && balancers.nodes().equals(sentNodes)) {
+        List<ServiceConnectNamespace> serviceConnect =
+                seen.stream()
+                        .flatMap(state -> ServiceConnectNamespaces.of(state, row.id()).stream())
+                        .toList();
+        if (networks.equals(sent)
+                && serviceConnect.equals(sentServiceConnect)
+                && dns.equals(sentDns)
+                && balancers.nodes().equals(sentNodes)) {
             return null;
         }
         sent = networks;
         sentDns = dns;
+        sentServiceConnect = serviceConnect;
         sentNodes = balancers.nodes();
-        return new AcsMessage.GantryNetworkMessage(networks, sentNodes, dns, root.sequence());
+        return new AcsMessage.GantryNetworkMessage(
+                networks, sentNodes, dns, serviceConnect, root.sequence());
     }
 
     private boolean isUnchanged(List<ClusterState> states) {
         return states.size() == seen.size()
                 && IntStream.range(0, states.size())
-                        .noneMatch(
-                                i ->
-                                        TaskInterfaces.changed(
-                                                seen.get(i).state(), states.get(i).state()));
+                        .noneMatch(i -> tasksChanged(seen.get(i).state(), states.get(i).state()));
+    }
+
+    private static boolean tasksChanged(State before, State after) {
+        return TaskInterfaces.changed(before, after)
+                || ServiceConnectNamespaces.changed(before, after);
     }
 }

@@ -1,0 +1,337 @@
+package io.gantry.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.worker.dataplane.ServiceConnectCounts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.ec2.model.IpPermission;
+import software.amazon.awssdk.services.ec2.model.UserIdGroupPair;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.Service;
+import software.amazon.awssdk.services.ecs.model.ServiceConnectService;
+
+/** A container calls other services by their aliases, through deployments and restarts. */
+@Tag("full")
+@SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
+final class ServiceConnectIT {
+    private static final String REGION = "eu-south-1";
+    private static final String CLUSTER = "connected";
+
+    /** Writes a line for each of at most ten requests a second. */
+    private static final String LOAD =
+            "while true; do $b wget -T 20 -qO- http://back/ || echo failed; $b sleep 0.1; done >>/site/answers 2>&1 &";
+
+    private SharedInstallation shared;
+    private EcsClient ecs;
+    private Ec2Client ec2;
+    private String subnet;
+    private String clients;
+    private String servers;
+    private String front;
+
+    @Test
+    void noRequestFailsThroughDeploymentsAndRestarts() throws Exception {
+        shared = SharedInstallation.get();
+        ecs = shared.client(EcsClient.builder(), 1, REGION);
+        ec2 = shared.client(Ec2Client.builder(), 1, REGION);
+        createNetwork();
+        ecs.createCluster(
+                r -> r.clusterName(CLUSTER).serviceConnectDefaults(d -> d.namespace("shop")));
+        try {
+            create(
+                    "back",
+                    register("back", "one", ""),
+                    2,
+                    servers,
+                    s ->
+                            s.clientAliases(a -> a.dnsName("back").port(80))
+                                    .timeout(t -> t.perRequestTimeoutSeconds(3)));
+            awaitDeployed("back");
+            create("front", register("front", "self", LOAD), 1, clients, null);
+            awaitDeployed("front");
+            String task =
+                    ecs.listTasks(r -> r.cluster(CLUSTER).serviceName("front"))
+                            .taskArns()
+                            .getFirst();
+            front =
+                    ecs.describeTasks(r -> r.cluster(CLUSTER).tasks(task))
+                            .tasks()
+                            .getFirst()
+                            .containers()
+                            .getFirst()
+                            .runtimeId();
+
+            assertThat(inFront("$b wget -qO- http://localhost/")).isEqualTo("self");
+            assertThat(inFront("$b wget -qO- http://back:81/")).contains("refused");
+            aNewServiceBecomesVisible();
+            gantry("kill", "w1", "w2");
+            gantry("up");
+            ecs.updateService(
+                    r ->
+                            r.cluster(CLUSTER)
+                                    .service("back")
+                                    .taskDefinition(register("back", "two", "")));
+            awaitDeployed("back");
+            aCanaryIsRolledBack();
+            assertThat(inFront("$b cat /site/answers").lines().distinct())
+                    .containsExactly("one", "two", "three");
+            assertThat(countedRequests(task.substring(task.lastIndexOf('/') + 1)))
+                    .isGreaterThan(50);
+            aKilledDataPlaneServesTheSameNames();
+        } finally {
+            gantry("up");
+            ecs.listServices(r -> r.cluster(CLUSTER))
+                    .serviceArns()
+                    .forEach(
+                            arn ->
+                                    ecs.deleteService(
+                                            r -> r.cluster(CLUSTER).service(arn).force(true)));
+        }
+        Patiently.awaitTrue(
+                "the interfaces' release",
+                () -> ec2.describeNetworkInterfaces().networkInterfaces().isEmpty());
+        Patiently.awaitTrue(
+                "the data planes' exit",
+                () ->
+                        workers()
+                                .noneMatch(
+                                        worker ->
+                                                Files.exists(
+                                                        worker.resolve(
+                                                                "data-plane/desired.json"))));
+    }
+
+    private void createNetwork() {
+        var first = ec2.describeSubnets().subnets().getFirst();
+        subnet = first.subnetId();
+        clients =
+                ec2.createSecurityGroup(
+                                r ->
+                                        r.vpcId(first.vpcId())
+                                                .groupName("clients")
+                                                .description("clients"))
+                        .groupId();
+        servers =
+                ec2.createSecurityGroup(
+                                r ->
+                                        r.vpcId(first.vpcId())
+                                                .groupName("servers")
+                                                .description("servers"))
+                        .groupId();
+        admitClients(80);
+    }
+
+    private void admitClients(int port) {
+        IpPermission rule =
+                IpPermission.builder()
+                        .ipProtocol("tcp")
+                        .fromPort(port)
+                        .toPort(port)
+                        .userIdGroupPairs(UserIdGroupPair.builder().groupId(clients).build())
+                        .build();
+        ec2.authorizeSecurityGroupIngress(r -> r.groupId(servers).ipPermissions(rule));
+    }
+
+    /** Each task listens on port 80 of all its addresses, which is also the port of an alias. */
+    private String register(String family, String version, String background) {
+        String script =
+                "b=/bin/busybox; $b mkdir /site; echo %s >/site/index.html; %s $b httpd -f -p 80 -h /site & trap 'kill $!' TERM; wait"
+                        .formatted(version, background);
+        ContainerDefinition web =
+                ContainerDefinition.builder()
+                        .name("web")
+                        .image(SharedInstallation.IMAGE)
+                        .command("/bin/busybox", "sh", "-c", script)
+                        .portMappings(p -> p.name("http").containerPort(80).appProtocol("http"))
+                        .healthCheck(
+                                h ->
+                                        h.command(
+                                                        "CMD",
+                                                        "/bin/busybox",
+                                                        "wget",
+                                                        "-qO-",
+                                                        "http://127.0.0.1/")
+                                                .interval(5))
+                        .build();
+        return ecs.registerTaskDefinition(
+                        r ->
+                                r.family(family)
+                                        .networkMode("awsvpc")
+                                        .requiresCompatibilitiesWithStrings("FARGATE")
+                                        .cpu("256")
+                                        .memory("512")
+                                        .containerDefinitions(web))
+                .taskDefinition()
+                .taskDefinitionArn();
+    }
+
+    private void create(
+            String name,
+            String definition,
+            int count,
+            String group,
+            Consumer<ServiceConnectService.Builder> endpoint) {
+        List<ServiceConnectService> endpoints =
+                endpoint == null
+                        ? List.of()
+                        : List.of(
+                                ServiceConnectService.builder()
+                                        .portName("http")
+                                        .discoveryName(name)
+                                        .applyMutation(endpoint)
+                                        .build());
+        ecs.createService(
+                r ->
+                        r.cluster(CLUSTER)
+                                .serviceName(name)
+                                .taskDefinition(definition)
+                                .desiredCount(count)
+                                .launchType("FARGATE")
+                                .networkConfiguration(
+                                        n ->
+                                                n.awsvpcConfiguration(
+                                                        v ->
+                                                                v.subnets(subnet)
+                                                                        .securityGroups(group)))
+                                .serviceConnectConfiguration(
+                                        c -> c.enabled(true).services(endpoints)));
+    }
+
+    private Service service(String name) {
+        return ecs.describeServices(r -> r.cluster(CLUSTER).services(name)).services().getFirst();
+    }
+
+    private void awaitDeployed(String name) {
+        Patiently.awaitTrue(
+                "the deployment of " + name,
+                () -> {
+                    var deployments = service(name).deployments();
+                    return deployments.size() == 1
+                            && "COMPLETED".equals(deployments.getFirst().rolloutStateAsString());
+                });
+    }
+
+    /** Its security group must admit the ingress port, not the container's. */
+    private void aNewServiceBecomesVisible() {
+        create(
+                "late",
+                register("late", "late", ""),
+                1,
+                servers,
+                s -> s.ingressPortOverride(9000).clientAliases(a -> a.port(8000)));
+        awaitDeployed("late");
+        awaitInFront("$b wget -qO- http://late.shop:8000/", "504");
+        admitClients(9000);
+        awaitInFront("$b wget -qO- http://late.shop:8000/", "late\n");
+    }
+
+    private void aCanaryIsRolledBack() {
+        ecs.updateService(
+                r ->
+                        r.cluster(CLUSTER)
+                                .service("back")
+                                .taskDefinition(register("back", "three", ""))
+                                .deploymentConfiguration(
+                                        d ->
+                                                d.strategy("CANARY")
+                                                        .bakeTimeInMinutes(10)
+                                                        .canaryConfiguration(
+                                                                c ->
+                                                                        c.canaryPercent(25.0)
+                                                                                .canaryBakeTimeInMinutes(
+                                                                                        10))));
+        awaitInFront("$b cat /site/answers", "three");
+        assertThat(answers(20, "--header 'x-amzn-ecs-blue-green-test: 1'")).containsOnly("three");
+        // Six standard deviations.
+        assertThat(Collections.frequency(answers(400, ""), "three")).isBetween(48, 152);
+
+        ecs.stopServiceDeployment(
+                r ->
+                        r.serviceDeploymentArn(service("back").currentServiceDeployment())
+                                .stopType("ROLLBACK"));
+        Patiently.awaitTrue("the rollback", () -> answers(50, "").stream().allMatch("two"::equals));
+        awaitDeployed("back");
+    }
+
+    private void aKilledDataPlaneServesTheSameNames() throws IOException {
+        String hosts = inFront("$b cat /etc/hosts");
+        for (Path worker :
+                workers()
+                        .filter(each -> Files.exists(each.resolve("data-plane/desired.json")))
+                        .toList()) {
+            ProcessHandle.of(
+                            Long.parseLong(
+                                    Files.readString(worker.resolve("data-plane/lock")).strip()))
+                    .orElseThrow()
+                    .destroyForcibly();
+        }
+        awaitInFront("$b cat /site/answers", "failed");
+        awaitInFront("$b wget -qO- http://back/ http://late.shop:8000/", "two\nlate");
+        assertThat(inFront("$b cat /etc/hosts")).isEqualTo(hosts);
+    }
+
+    private Stream<Path> workers() {
+        return Stream.of("w1", "w2").map(shared.gantry.home().resolve("data")::resolve);
+    }
+
+    private long countedRequests(String task) throws IOException {
+        for (Path worker : workers().toList()) {
+            ServiceConnectCounts counts = ServiceConnectCounts.read(worker);
+            if (counts != null && counts.tasks().containsKey(task)) {
+                return counts.tasks().get(task).get("back").status2xx();
+            }
+        }
+        return 0;
+    }
+
+    private List<String> answers(int count, String options) {
+        return inFront(
+                        "for i in $($b seq %d); do $b wget -qO- %s http://back/; done"
+                                .formatted(count, options))
+                .lines()
+                .toList();
+    }
+
+    private void awaitInFront(String script, String text) {
+        Patiently.awaitTrue(
+                text + " from " + script, () -> (inFront(script) + '\n').contains(text));
+    }
+
+    private String inFront(String script) {
+        try {
+            Process exec =
+                    new ProcessBuilder(
+                                    "timeout",
+                                    "100",
+                                    "docker",
+                                    "exec",
+                                    front,
+                                    "/bin/busybox",
+                                    "sh",
+                                    "-c",
+                                    "b=/bin/busybox; " + script)
+                            .redirectErrorStream(true)
+                            .start();
+            return new String(exec.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private void gantry(String... arguments) throws Exception {
+        GantryScript.Result result = shared.gantry.run(arguments);
+        assertThat(result.code()).as(result.output()).isZero();
+    }
+}
