@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Option;
         })
 final class InitCommand implements Callable<Integer> {
     @Mixin private final HostOptions host = new HostOptions();
+    @Mixin private final BalancerRangeOption balancers = new BalancerRangeOption();
 
     @Option(
             names = "--region",
@@ -42,12 +44,13 @@ final class InitCommand implements Callable<Integer> {
             throw new Failure(
                     "--region takes a region such as us-east-1, not '%s'.".formatted(region));
         }
+        String range = balancers.validated();
         HostFiles files = host.files();
-        files.locked(() -> init(files));
+        files.locked(() -> init(files, range));
         return 0;
     }
 
-    private void init(HostFiles files) throws IOException {
+    private void init(HostFiles files, @Nullable String balancerRange) throws IOException {
         var progress = new Progress(System.out);
         HostService service = HostService.of(files, Kind.CONTROL_PLANE, progress);
         CertificateAuthority stored = files.tls().readAuthority();
@@ -80,7 +83,11 @@ final class InitCommand implements Callable<Integer> {
         progress.done("the node %s is ready".formatted(config.node()));
         System.out.println();
         TokenCommand.print(
-                remote, List.of(JoinToken.Role.values()), "default", TokenCommand.DEFAULT_LIFETIME);
+                remote,
+                List.of(JoinToken.Role.values()),
+                "default",
+                TokenCommand.DEFAULT_LIFETIME,
+                balancerRange);
         System.out.printf(
                 """
                 To use the AWS CLI and gantry, here as root or elsewhere with copies of the two files:

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,6 +36,7 @@ final class JoinCommand implements Callable<Integer> {
     private String text = "";
 
     @Mixin private final HostOptions host = new HostOptions();
+    @Mixin private final BalancerRangeOption balancers = new BalancerRangeOption();
 
     @Override
     public Integer call() {
@@ -43,6 +45,10 @@ final class JoinCommand implements Callable<Integer> {
             token = JoinToken.parse(text);
         } catch (IllegalArgumentException malformed) {
             throw new Failure(String.valueOf(malformed.getMessage()), malformed);
+        }
+        String range = balancers.validated();
+        if (range != null && token.role() == JoinToken.Role.NODE) {
+            throw new Failure("--balancer-range is for workers, but this is a node's token.");
         }
         var client = new JoinClient(token, addresses);
         var progress = new Progress(System.out);
@@ -55,7 +61,10 @@ final class JoinCommand implements Callable<Integer> {
                                         client,
                                         HostService.of(files, Kind.CONTROL_PLANE, progress));
                         case WORKER ->
-                                joinWorker(client, HostService.of(files, Kind.WORKER, progress));
+                                joinWorker(
+                                        client,
+                                        HostService.of(files, Kind.WORKER, progress),
+                                        range);
                     }
                 });
         return 0;
@@ -100,14 +109,17 @@ final class JoinCommand implements Callable<Integer> {
                                 .formatted(config.node(), membership.size()));
     }
 
-    private void joinWorker(JoinClient client, HostService service) throws IOException {
+    private void joinWorker(JoinClient client, HostService service, @Nullable String balancerRange)
+            throws IOException {
         var worker = new WorkerSetup(service.files(), service, client.http());
         if (service.files().isInstalled(Kind.WORKER, client.pin())) {
             worker.validateKey(client.nodes());
+            worker.validateBalancerRange(balancerRange);
         } else {
+            WorkerSetup.requireKeepalived(balancerRange);
             PinnedTrust.Handshake handshake = client.handshake();
             HostOptions.Identity self = host.identity(handshake.localAddress());
-            worker.write(self, handshake.authority(), client.redeem(self.name()));
+            worker.write(self, handshake.authority(), client.redeem(self.name()), balancerRange);
         }
         service.progress().done("the worker is registered as " + worker.start());
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,11 +47,21 @@ final class TokenCommand implements Callable<Integer> {
                                         new Failure(
                                                 "A token is for a node or a worker, not for '%s'."
                                                         .formatted(role)));
-        print(remote.open(), List.of(chosen), StatusReport.shortName(remote.cluster()), lifetime);
+        print(
+                remote.open(),
+                List.of(chosen),
+                StatusReport.shortName(remote.cluster()),
+                lifetime,
+                null);
         return 0;
     }
 
-    static void print(Remote remote, List<Role> roles, String cluster, Duration lifetime) {
+    static void print(
+            Remote remote,
+            List<Role> roles,
+            String cluster,
+            Duration lifetime,
+            @Nullable String balancerRange) {
         for (Role role : roles) {
             JsonNode reply =
                     remote.api()
@@ -67,11 +78,14 @@ final class TokenCommand implements Callable<Integer> {
                             .map(JsonNode::asString)
                             .collect(Collectors.joining(","));
             System.out.printf(
-                    "To add a %s, run this on its machine as root, before %s:%n  gantry join %s --token %s%n%n",
+                    "To add a %s, run this on its machine as root, before %s:%n  gantry join %s --token %s%s%n%n",
                     role.text(),
                     reply.path("expiresAt").asString(),
                     nodes,
-                    reply.path("token").asString());
+                    reply.path("token").asString(),
+                    role == Role.WORKER && balancerRange != null
+                            ? " --balancer-range " + balancerRange
+                            : "");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.gantry.launcher;
 
 import io.gantry.common.config.Settings;
 import io.gantry.launcher.Member.Kind;
+import io.gantry.worker.network.BalancerFronts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -10,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DiscoverPollEndpointRequest;
 import software.amazon.awssdk.services.ecs.model.DiscoverPollEndpointResponse;
 import tools.jackson.databind.json.JsonMapper;
@@ -17,7 +19,11 @@ import tools.jackson.databind.json.JsonMapper;
 /** Writes the files of a machine's worker, starts it and waits for it. */
 record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
 
-    void write(HostOptions.Identity self, X509Certificate authority, JoinClient.Grant grant)
+    void write(
+            HostOptions.Identity self,
+            X509Certificate authority,
+            JoinClient.Grant grant,
+            @Nullable String balancerRange)
             throws IOException {
         files.writeAuthority(authority);
         HostFiles.write(
@@ -38,11 +44,35 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
         settings.put("data-dir", files.data(Kind.WORKER).toString());
         settings.put("awsvpc", "auto");
         settings.put("tunnel-address", self.ip().getHostAddress());
+        if (balancerRange != null) {
+            settings.put("balancer-range", balancerRange);
+        }
         files.writeConfig(Kind.WORKER, settings);
         service.progress()
                 .done(
                         "wrote %s for the worker %s"
                                 .formatted(files.config(Kind.WORKER), self.name()));
+    }
+
+    /** Fails before anything is written, as the worker would not start. */
+    static void requireKeepalived(@Nullable String balancerRange) {
+        if (balancerRange != null && !BalancerFronts.isLoopback(balancerRange)) {
+            try {
+                BalancerFronts.keepalived();
+            } catch (IOException missing) {
+                throw new Failure(
+                        "--balancer-range needs keepalived: " + missing.getMessage(), missing);
+            }
+        }
+    }
+
+    /** Fails if a range is given, and the worker's file has another. */
+    void validateBalancerRange(@Nullable String range) {
+        if (range != null && !range.equals(settings().raw("BALANCER_RANGE"))) {
+            throw new Failure(
+                    "This machine is a worker already. Set \"balancer-range: %s\" in %s, and restart the worker."
+                            .formatted(range, files.config(Kind.WORKER)));
+        }
     }
 
     private Settings settings() {
