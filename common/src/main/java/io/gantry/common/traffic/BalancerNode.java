@@ -20,4 +20,7 @@ public record BalancerNode(
         BalancerConfig config) {
     /** The attribute with the CIDR of the balancer addresses that a worker can serve. */
     public static final String RANGE_ATTRIBUTE = "gantry.network.balancer-range";
+
+    /** Replaces port 80 in the listeners that Gantry creates for workers without root. */
+    public static final int UNPRIVILEGED_HTTP_PORT = 8780;
 }

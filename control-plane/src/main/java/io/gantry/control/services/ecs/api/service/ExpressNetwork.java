@@ -49,7 +49,7 @@ final class ExpressNetwork {
         return NetworkConfiguration.builder().awsvpcConfiguration(vpc.build()).build();
     }
 
-    private static List<String> defaultSubnets(View view) {
+    static List<String> defaultSubnets(View view) {
         return Ec2State.inVpc(view, Ec2State.SUBNETS, DefaultVpc.id(view))
                 .filter(each -> Boolean.TRUE.equals(each.model().defaultForAz()))
                 .map(Resource::id)
@@ -61,13 +61,17 @@ final class ExpressNetwork {
         return subnet != null && Boolean.TRUE.equals(subnet.model().mapPublicIpOnLaunch());
     }
 
+    /** Leaves out the security group that the service manages. */
     static @Nullable ExpressGatewayServiceNetworkConfiguration describe(
-            @Nullable NetworkConfiguration stored) {
+            @Nullable NetworkConfiguration stored, String managedGroup) {
         return stored == null
                 ? null
                 : ExpressGatewayServiceNetworkConfiguration.builder()
                         .subnets(stored.awsvpcConfiguration().subnets())
-                        .securityGroups(stored.awsvpcConfiguration().securityGroups())
+                        .securityGroups(
+                                stored.awsvpcConfiguration().securityGroups().stream()
+                                        .filter(id -> !id.equals(managedGroup))
+                                        .toList())
                         .build();
     }
 }

@@ -1,7 +1,6 @@
 package io.gantry.control.services.ecs.api.service;
 
 import io.gantry.control.services.ecs.api.common.ApiErrors;
-import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.common.Refs;
 import io.gantry.control.services.ecs.api.common.Roles;
 import org.jspecify.annotations.Nullable;
@@ -11,10 +10,7 @@ import software.amazon.awssdk.services.ecs.model.ExpressGatewayScalingTarget;
 import software.amazon.awssdk.services.ecs.model.UnsupportedFeatureException;
 import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceRequest;
 
-/**
- * What may be asked of an Express service. Whatever would need a load balancer or a scaling that
- * goes by load is refused by name, as long as none of that is there.
- */
+/** What may be asked of an Express service. Scaling by load is rejected by name. */
 final class ExpressRules {
     private static final int USUAL_TASKS = 1;
 
@@ -27,7 +23,7 @@ final class ExpressRules {
             throw ApiErrors.invalid(
                     "Service names can have up to 255 letters, numbers, underscores and hyphens.");
         }
-        rejectHealthCheck(request.healthCheckPath());
+        validateHealthCheck(request.healthCheckPath());
         boolean described =
                 request.primaryContainer() != null
                         || request.executionRoleArn() != null
@@ -44,7 +40,7 @@ final class ExpressRules {
     }
 
     static void check(UpdateExpressGatewayServiceRequest request) {
-        rejectHealthCheck(request.healthCheckPath());
+        validateHealthCheck(request.healthCheckPath());
         checkSource(request.taskDefinitionArn(), describes(request));
     }
 
@@ -65,10 +61,10 @@ final class ExpressRules {
         }
     }
 
-    private static void rejectHealthCheck(@Nullable String healthCheckPath) {
-        if (!Members.isNothing(healthCheckPath)) {
-            throw unsupported(
-                    "healthCheckPath", "there is no load balancer yet that would call it");
+    private static void validateHealthCheck(@Nullable String healthCheckPath) {
+        if (healthCheckPath != null && !healthCheckPath.matches("(/[!-~]{0,1023})?")) {
+            throw ApiErrors.invalid(
+                    "healthCheckPath must begin with '/' and have up to 1024 printable ASCII characters without spaces.");
         }
     }
 
@@ -92,7 +88,7 @@ final class ExpressRules {
         return least == null ? most : least;
     }
 
-    private static EcsException unsupported(String member, String reason) {
+    static EcsException unsupported(String member, String reason) {
         return (EcsException)
                 UnsupportedFeatureException.builder()
                         .message("'%s' is not supported: %s.".formatted(member, reason))

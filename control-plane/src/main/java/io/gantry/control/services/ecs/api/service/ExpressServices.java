@@ -54,13 +54,11 @@ public final class ExpressServices {
 
     public CreateExpressGatewayServiceResponse create(CreateExpressGatewayServiceRequest request) {
         ExpressRules.check(request);
-        if (request.taskDefinitionArn() == null) {
-            draft().make(request);
-        }
+        draft().make(request);
         return make(request);
     }
 
-    /** So that a request that is refused leaves no task definition behind. */
+    /** So that a request that is refused leaves no task definition or load balancer behind. */
     private ExpressServices draft() {
         ApiContext copy = context.in(new Draft(quorum.fresh()));
         return new ExpressServices(copy, EcsRequest.writing(copy, quorum.call()));
@@ -76,18 +74,25 @@ public final class ExpressServices {
                 request.taskDefinitionArn() == null
                         ? register(key, ExpressConfiguration.of(request))
                         : suitable(state, request.taskDefinitionArn());
+        NetworkConfiguration network = network(definition, null, request.networkConfiguration());
+        var create =
+                CreateServiceRequest.builder()
+                        .cluster(cluster)
+                        .serviceName(name)
+                        .taskDefinition(definition)
+                        .launchType(LaunchType.FARGATE)
+                        .networkConfiguration(network)
+                        .desiredCount(Objects.requireNonNullElse(tasks, 1))
+                        .tags(request.tags());
+        ExpressBalancer balancer = putBalancer(key, definition, network, request.healthCheckPath());
+        if (balancer != null) {
+            create.loadBalancers(List.of(balancer.target()))
+                    .networkConfiguration(balancer.network())
+                    .healthCheckGracePeriodSeconds(ExpressBalancer.GRACE_SECONDS);
+        }
         new Services(context, quorum)
                 .create(
-                        CreateServiceRequest.builder()
-                                .cluster(cluster)
-                                .serviceName(name)
-                                .taskDefinition(definition)
-                                .launchType(LaunchType.FARGATE)
-                                .networkConfiguration(
-                                        network(definition, null, request.networkConfiguration()))
-                                .desiredCount(Objects.requireNonNullElse(tasks, 1))
-                                .tags(request.tags())
-                                .build(),
+                        create.build(),
                         spec ->
                                 spec.toBuilder()
                                         .resourceManagementType(ResourceManagementType.ECS)
@@ -113,6 +118,24 @@ public final class ExpressServices {
         ClusterState state = quorum.fresh();
         TaskDefinitionRow row = new Refs(EcsArns.of(state)).activeDefinition(state, definition);
         return ExpressNetwork.resolve(state, row.definition(), before, given);
+    }
+
+    /**
+     * Creates or updates the service's load balancer, in a commit of its own; null if it gets none.
+     */
+    private @Nullable ExpressBalancer putBalancer(
+            ServiceKey key,
+            String definition,
+            @Nullable NetworkConfiguration network,
+            @Nullable String healthCheckPath) {
+        ClusterState state = quorum.fresh();
+        TaskDefinitionRow row = new Refs(EcsArns.of(state)).activeDefinition(state, definition);
+        ExpressBalancer balancer =
+                ExpressBalancer.plan(state, key, row.definition(), network, healthCheckPath);
+        if (balancer != null) {
+            quorum.part("ingress").accept(balancer.command());
+        }
+        return balancer;
     }
 
     private static String family(ServiceKey key) {
@@ -157,9 +180,7 @@ public final class ExpressServices {
 
     public UpdateExpressGatewayServiceResponse update(UpdateExpressGatewayServiceRequest request) {
         ExpressRules.check(request);
-        if (ExpressRules.describes(request) || !Members.isNothing(request.networkConfiguration())) {
-            draft().change(request);
-        }
+        draft().change(request);
         return change(request);
     }
 
@@ -182,15 +203,31 @@ public final class ExpressServices {
                                         definition, service.spec().taskDefinition()),
                                 service.spec().networkConfiguration(),
                                 request.networkConfiguration());
-        new Services(context, quorum)
-                .update(
-                        UpdateServiceRequest.builder()
-                                .cluster(key.cluster())
-                                .service(key.name())
-                                .taskDefinition(definition)
-                                .networkConfiguration(network)
-                                .desiredCount(tasks)
-                                .build());
+        var update =
+                UpdateServiceRequest.builder()
+                        .cluster(key.cluster())
+                        .service(key.name())
+                        .taskDefinition(definition)
+                        .networkConfiguration(network)
+                        .desiredCount(tasks);
+        if (definition != null
+                || network != null
+                || !Members.isNothing(request.healthCheckPath())) {
+            ExpressBalancer balancer =
+                    putBalancer(
+                            key,
+                            Objects.requireNonNullElse(definition, service.spec().taskDefinition()),
+                            network == null ? service.spec().networkConfiguration() : network,
+                            request.healthCheckPath());
+            if (balancer != null) {
+                update.loadBalancers(List.of(balancer.target()))
+                        .networkConfiguration(balancer.network());
+                if (service.spec().loadBalancers().isEmpty()) {
+                    update.healthCheckGracePeriodSeconds(ExpressBalancer.GRACE_SECONDS);
+                }
+            }
+        }
+        new Services(context, quorum).update(update.build());
         return UpdateExpressGatewayServiceResponse.builder()
                 .service(view().updated(service(key)))
                 .build();

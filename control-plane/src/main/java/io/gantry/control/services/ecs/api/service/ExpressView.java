@@ -4,15 +4,16 @@ import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.ExpressIngress;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import java.time.Instant;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ECSExpressGatewayService;
 import software.amazon.awssdk.services.ecs.model.ExpressGatewayServiceConfiguration;
 import software.amazon.awssdk.services.ecs.model.ExpressGatewayServiceStatus;
+import software.amazon.awssdk.services.ecs.model.NetworkConfiguration;
 import software.amazon.awssdk.services.ecs.model.ResourceManagementType;
 import software.amazon.awssdk.services.ecs.model.UpdatedExpressGatewayService;
 
@@ -80,9 +81,12 @@ final class ExpressView {
                         .orElse(service.createdAtMillis()));
     }
 
-    /** There is nothing yet that would lead to the tasks, so there are no ingress paths. */
     private ExpressGatewayServiceConfiguration configuration(
             Service service, Deployment deployment) {
+        var ingress = new ExpressIngress(state.state(), service.key());
+        NetworkConfiguration network =
+                new ServiceView(state).spec(service, deployment).networkConfiguration();
+        var group = ingress.group(network != null);
         var builder =
                 ExpressGatewayServiceConfiguration.builder()
                         .serviceRevisionArn(
@@ -93,11 +97,10 @@ final class ExpressView {
                                         s.minTaskCount(service.desiredCount())
                                                 .maxTaskCount(service.desiredCount()))
                         .networkConfiguration(
-                                ExpressNetwork.describe(
-                                        new ServiceView(state)
-                                                .spec(service, deployment)
-                                                .networkConfiguration()))
-                        .ingressPaths(List.of())
+                                ExpressNetwork.describe(network, ingress.taskSecurityGroup()))
+                        .healthCheckPath(
+                                group == null ? null : group.model().group().healthCheckPath())
+                        .ingressPaths(ExpressBalancer.paths(ingress))
                         .createdAt(Views.time(deployment.createdAtMillis()));
         TaskDefinitionRow row = state.taskDefinitions().get(deployment.taskDefinition());
         if (row != null) {

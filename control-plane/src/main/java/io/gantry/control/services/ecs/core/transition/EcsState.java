@@ -9,6 +9,7 @@ import io.gantry.control.services.ecs.core.command.DefinitionCommand;
 import io.gantry.control.services.ecs.core.command.EcsCommand;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.command.PutExpressIngress;
 import io.gantry.control.services.ecs.core.command.RecordLauncher;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
@@ -26,7 +27,12 @@ public final class EcsState {
         EcsTables.declare(schema);
         schema.tables(ServiceConnectMember.TABLE);
         schema.tables(ServiceLauncher.TABLE)
-                .command("ecs.recordLauncher", 2, RecordLauncher.class, RecordLauncher::apply);
+                .command("ecs.recordLauncher", 2, RecordLauncher.class, RecordLauncher::apply)
+                .command(
+                        "ecs.putExpressIngress",
+                        2,
+                        PutExpressIngress.class,
+                        ExpressIngressEdits::put);
         WorkerKeyEdits.declare(schema);
         schema.reply("registered", EcsReply.Registered.class)
                 .reply("worker", EcsReply.WorkerRegistered.class)

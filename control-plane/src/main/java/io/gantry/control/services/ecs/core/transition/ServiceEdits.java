@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.ResourceManagementType;
 
 /** Changes to services. */
 final class ServiceEdits {
@@ -360,6 +361,10 @@ final class ServiceEdits {
         } else if (isIdle(settled)) {
             settled = settled.becoming(LifeStatus.INACTIVE).withDeployments(List.of());
             edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_SERVICE, key);
+            if (edit.tx.level() >= 2
+                    && service.spec().resourceManagementType() == ResourceManagementType.ECS) {
+                ExpressIngressEdits.delete(edit.tx, key);
+            }
         }
         edit.serviceRows().put(key, settled);
         new ServiceConnectEdits(edit).reconcile(settled, () -> tasks(service));
