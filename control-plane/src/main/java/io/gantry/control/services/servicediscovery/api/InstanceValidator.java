@@ -69,9 +69,8 @@ final class InstanceValidator {
                     ALIAS
                             + " needs a WEIGHTED service with A or AAAA records, and excludes the AWS_INSTANCE attributes.");
         } else if (dns != null) {
-            String host =
-                    String.join(".", instance.id(), service.name(), namespace.name())
-                            .replace("...", ".");
+            String prefix = service.name().equals(".") ? "" : service.name() + '.';
+String host = instance.id() + '.' + prefix + namespace.name();
             dns.dnsRecords().forEach(record -> validate(record.type(), attributes, host));
         }
     }

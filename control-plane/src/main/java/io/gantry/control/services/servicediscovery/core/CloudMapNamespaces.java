@@ -42,11 +42,10 @@ public final class CloudMapNamespaces {
     static Reply create(Tx tx, NamespaceRow draft, Map<String, String> tags) {
         Namespace given = draft.namespace();
         String id = CloudMapIds.newId(tx, "ns-", given.name());
-        // Namespaces of different types or VPCs may share a name, but not an HTTP name.
-        boolean reused =
-                CloudMapState.NAMESPACES.findByName(tx, given.name()) != null
-                        && !isDuplicate(tx, draft);
-        String httpName = reused ? given.name() + id.substring(2) : given.name();
+        if (isDuplicate(tx, draft)) { return new Reply.Rejected("NamespaceAlreadyExists", "Namespace %s already exists.".formatted(given.name())); }
+// Namespaces of different types or VPCs may share a name, but not an HTTP name.
+boolean reused = CloudMapState.NAMESPACES.findByName(tx, given.name()) != null;
+String httpName = reused ? given.name() + id.substring(2) : given.name();
         NamespaceProperties.Builder properties =
                 given.properties() == null
                         ? NamespaceProperties.builder()
@@ -96,13 +95,12 @@ public final class CloudMapNamespaces {
     }
 
     private static boolean isDuplicate(View view, NamespaceRow draft) {
-        return CloudMapState.NAMESPACES
-                .list(view, "")
-                .map(Resource::model)
-                .anyMatch(
-                        other ->
-                                other.namespace().name().equals(draft.namespace().name())
-                                        && other.namespace().type() == draft.namespace().type()
-                                        && Objects.equals(other.vpcId(), draft.vpcId()));
-    }
+ return CloudMapState.NAMESPACES.list(view, "").anyMatch(row -> identity(row.model()).equals(identity(draft)));
+}
+
+private static String identity(NamespaceRow row) {
+ Namespace namespace = row.namespace();
+ String name = namespace.type() == NamespaceType.HTTP ? namespace.name() : DnsNames.normalize(namespace.name());
+ return namespace.type() + " " + row.vpcId() + " " + name;
+}
 }
