@@ -47,6 +47,16 @@ final class TerraformIT {
         webExample(6, directory);
     }
 
+    @Test
+    void theServicesExampleAnswersWithProvider5(@TempDir Path directory) throws Exception {
+        new ServicesExample(5, directory).run();
+    }
+
+    @Test
+    void theServicesExampleAnswersWithProvider6(@TempDir Path directory) throws Exception {
+        new ServicesExample(6, directory).run();
+    }
+
     private static void webExample(int provider, Path directory) throws Exception {
         String region = "eu-north-1";
         var terraform =

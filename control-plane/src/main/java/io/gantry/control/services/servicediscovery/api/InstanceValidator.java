@@ -70,7 +70,7 @@ final class InstanceValidator {
                             + " needs a WEIGHTED service with A or AAAA records, and excludes the AWS_INSTANCE attributes.");
         } else if (dns != null) {
             String prefix = service.name().equals(".") ? "" : service.name() + '.';
-String host = instance.id() + '.' + prefix + namespace.name();
+            String host = instance.id() + '.' + prefix + namespace.name();
             dns.dnsRecords().forEach(record -> validate(record.type(), attributes, host));
         }
     }

@@ -1,6 +1,7 @@
 package io.gantry.control.services.servicediscovery.core;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.dns.DnsNames;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Tx;
@@ -11,7 +12,6 @@ import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceR
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.servicediscovery.model.DnsProperties;
 import software.amazon.awssdk.services.servicediscovery.model.Namespace;
@@ -42,10 +42,14 @@ public final class CloudMapNamespaces {
     static Reply create(Tx tx, NamespaceRow draft, Map<String, String> tags) {
         Namespace given = draft.namespace();
         String id = CloudMapIds.newId(tx, "ns-", given.name());
-        if (isDuplicate(tx, draft)) { return new Reply.Rejected("NamespaceAlreadyExists", "Namespace %s already exists.".formatted(given.name())); }
-// Namespaces of different types or VPCs may share a name, but not an HTTP name.
-boolean reused = CloudMapState.NAMESPACES.findByName(tx, given.name()) != null;
-String httpName = reused ? given.name() + id.substring(2) : given.name();
+        if (isDuplicate(tx, draft)) {
+            return new Reply.Rejected(
+                    "NamespaceAlreadyExists",
+                    "Namespace %s already exists.".formatted(given.name()));
+        }
+        // Namespaces of different types or VPCs may share a name, but not an HTTP name.
+        boolean reused = CloudMapState.NAMESPACES.findByName(tx, given.name()) != null;
+        String httpName = reused ? given.name() + id.substring(2) : given.name();
         NamespaceProperties.Builder properties =
                 given.properties() == null
                         ? NamespaceProperties.builder()
@@ -95,12 +99,17 @@ String httpName = reused ? given.name() + id.substring(2) : given.name();
     }
 
     private static boolean isDuplicate(View view, NamespaceRow draft) {
- return CloudMapState.NAMESPACES.list(view, "").anyMatch(row -> identity(row.model()).equals(identity(draft)));
-}
+        return CloudMapState.NAMESPACES
+                .list(view, "")
+                .anyMatch(row -> identity(row.model()).equals(identity(draft)));
+    }
 
-private static String identity(NamespaceRow row) {
- Namespace namespace = row.namespace();
- String name = namespace.type() == NamespaceType.HTTP ? namespace.name() : DnsNames.normalize(namespace.name());
- return namespace.type() + " " + row.vpcId() + " " + name;
-}
+    private static String identity(NamespaceRow row) {
+        Namespace namespace = row.namespace();
+        String name =
+                namespace.type() == NamespaceType.HTTP
+                        ? namespace.name()
+                        : DnsNames.normalize(namespace.name());
+        return namespace.type() + " " + row.vpcId() + " " + name;
+    }
 }

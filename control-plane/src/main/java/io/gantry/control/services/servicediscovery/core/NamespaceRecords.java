@@ -88,7 +88,9 @@ public final class NamespaceRecords implements RecordSource {
                                     CloudMapInstances.ALIAS,
                                     attributes.get(CloudMapInstances.IPV4));
                     case AAAA -> attributes.get(CloudMapInstances.IPV6);
-                    case CNAME -> DnsNames.normalize(attributes.getOrDefault(CloudMapInstances.CNAME, "."));
+                    case CNAME ->
+                            DnsNames.normalize(
+                                    attributes.getOrDefault(CloudMapInstances.CNAME, "."));
                     case SRV -> "1 1 " + attributes.get(CloudMapInstances.PORT) + ' ' + host;
                     case UNKNOWN_TO_SDK_VERSION -> null;
                 };

@@ -3,17 +3,36 @@ package io.gantry.control.services.ecs.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gantry.control.kernel.state.Command;
+import io.gantry.common.model.TaskId;
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.services.ecs.agent.Told;
+import io.gantry.control.services.ecs.core.command.TaskCommand;
+import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
+import io.gantry.control.services.ecs.core.command.TaskCommand.Observation;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task.Health;
+import io.gantry.control.services.route53.core.Route53State;
+import io.gantry.control.services.servicediscovery.core.CloudMapCommands;
+import io.gantry.control.services.servicediscovery.core.CloudMapNamespaces;
+import io.gantry.control.services.servicediscovery.core.CloudMapState;
 import io.gantry.control.services.servicediscovery.core.CloudMapState.InstanceRow;
 import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
 import io.gantry.control.services.servicediscovery.core.CloudMapState.ServiceRow;
+import io.gantry.control.services.servicediscovery.core.NamespaceRecords;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import software.amazon.awssdk.services.ecs.model.*;
+import software.amazon.awssdk.services.ecs.model.InvalidParameterException;
+import software.amazon.awssdk.services.ecs.model.NetworkBinding;
+import software.amazon.awssdk.services.ecs.model.ServiceRegistry;
+import software.amazon.awssdk.services.ecs.model.Task;
+import software.amazon.awssdk.services.ecs.model.TaskSet;
 import software.amazon.awssdk.services.servicediscovery.model.Namespace;
 
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
@@ -22,23 +41,41 @@ class ServiceRegistriesTest extends BalancedFixture {
 
     @BeforeEach
     void createNamespace() {
-        Namespace draft = Namespace.builder().name("corp.internal").type("DNS_PRIVATE").properties(p -> p.dnsProperties(_ -> {})).build();
-        office.submit(new CloudMapCommands.CreateNamespace(new NamespaceRow(draft, "vpc-1"), Map.of()));
+        Namespace draft =
+                Namespace.builder()
+                        .name("corp.internal")
+                        .type("DNS_PRIVATE")
+                        .properties(p -> p.dnsProperties(_ -> {}))
+                        .build();
+        office.submit(
+                new CloudMapCommands.CreateNamespace(new NamespaceRow(draft, "vpc-1"), Map.of()));
         namespace = CloudMapNamespaces.find(office.log.state(), "corp.internal").id();
     }
 
     private ServiceRegistry.Builder registry(String name, String type, boolean customHealth) {
-        var draft = software.amazon.awssdk.services.servicediscovery.model.Service.builder().name(name).namespaceId(namespace)
-                .dnsConfig(d -> d.dnsRecords(r -> r.type(type).ttl(10L)));
+        var draft =
+                software.amazon.awssdk.services.servicediscovery.model.Service.builder()
+                        .name(name)
+                        .namespaceId(namespace)
+                        .dnsConfig(d -> d.dnsRecords(r -> r.type(type).ttl(10L)));
         if (customHealth) {
             draft.healthCheckCustomConfig(_ -> {});
         }
-        var stored = (ResourceCommands.Stored) office.submit(new CloudMapCommands.CreateService(draft.build(), Map.of()));
-        return ServiceRegistry.builder().registryArn(((ServiceRow) stored.resource().model()).service().arn());
+        var stored =
+                (ResourceCommands.Stored)
+                        office.submit(new CloudMapCommands.CreateService(draft.build(), Map.of()));
+        return ServiceRegistry.builder()
+                .registryArn(((ServiceRow) stored.resource().model()).service().arn());
     }
 
     private void createWith(ServiceRegistry.Builder... registries) {
-        create(r -> r.loadBalancers(List.of()).serviceRegistries(Stream.of(registries).map(ServiceRegistry.Builder::build).toList()));
+        create(
+                r ->
+                        r.loadBalancers(List.of())
+                                .serviceRegistries(
+                                        Stream.of(registries)
+                                                .map(ServiceRegistry.Builder::build)
+                                                .toList()));
     }
 
     private List<InstanceRow> instances() {
@@ -47,17 +84,32 @@ class ServiceRegistriesTest extends BalancedFixture {
 
     private List<String> answers() {
         var state = office.log.state();
-        return new NamespaceRecords().records(state, Route53State.ZONES.list(state, "").findFirst().orElseThrow()).stream()
-                .map(set -> set.name() + ' ' + set.values().getFirst()).toList();
+        return new NamespaceRecords()
+                        .records(
+                                state, Route53State.ZONES.list(state, "").findFirst().orElseThrow())
+                        .stream()
+                        .map(set -> set.name() + ' ' + set.values().getFirst())
+                        .toList();
     }
 
     private String order(Task task) {
-        return Told.orders(office.log.state(), WorkerId.parse(id(instance))).get(TaskId.parse(id(task.taskArn())));
+        return Told.orders(office.log.state(), WorkerId.parse(id(instance)))
+                .get(TaskId.parse(id(task.taskArn())));
     }
 
     private void setHealth(Task task, Health health) {
         var seen = new ContainerSeen("main", null, null, null, null, null, null, health);
-        office.submit(new TaskCommand.ObserveTasks(List.of(new Observation(TaskId.parse(id(task.taskArn())), null, null, List.of(seen), 0, 0, 0))));
+        office.submit(
+                new TaskCommand.ObserveTasks(
+                        List.of(
+                                new Observation(
+                                        TaskId.parse(id(task.taskArn())),
+                                        null,
+                                        null,
+                                        List.of(seen),
+                                        0,
+                                        0,
+                                        0))));
     }
 
     private static String answer(Task task) {
@@ -73,8 +125,19 @@ class ServiceRegistriesTest extends BalancedFixture {
         Task first = tasks().getFirst();
         Task second = tasks().getLast();
         assertThat(answers()).containsExactlyInAnyOrder(answer(first), answer(second));
-        assertThat(instances().getFirst().instance().attributes()).containsAllEntriesOf(Map.of(
-                "AVAILABILITY_ZONE", "us-east-1a", "REGION", "us-east-1", "ECS_CLUSTER_NAME", "demo", "ECS_SERVICE_NAME", "web", "ECS_TASK_DEFINITION_FAMILY", "web"));
+        assertThat(instances().getFirst().instance().attributes())
+                .containsAllEntriesOf(
+                        Map.of(
+                                "AVAILABILITY_ZONE",
+                                "us-east-1a",
+                                "REGION",
+                                "us-east-1",
+                                "ECS_CLUSTER_NAME",
+                                "demo",
+                                "ECS_SERVICE_NAME",
+                                "web",
+                                "ECS_TASK_DEFINITION_FAMILY",
+                                "web"));
 
         ecs.stopTask(r -> r.cluster("demo").task(first.taskArn()));
         assertThat(answers()).containsExactly(answer(second));
@@ -105,6 +168,12 @@ class ServiceRegistriesTest extends BalancedFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void onlyHealthyTasksAreAnswered(boolean customHealth) {
+        instance =
+                office.worker(
+                        "demo",
+                        ENFORCED,
+                        "ecs.capability.container-health-check",
+                        "com.amazonaws.ecs.capability.docker-remote-api.1.24");
         register(c -> c.healthCheck(h -> h.command("CMD", "true")));
         createWith(registry("web", "A", customHealth));
         pass(1);
@@ -136,9 +205,14 @@ class ServiceRegistriesTest extends BalancedFixture {
         createWith(registry("web", "A", true));
         pass(1);
         List<InstanceRow> rows = instances();
-        rows.forEach(row -> office.submit(new CloudMapCommands.DeregisterInstance(row.serviceId(), row.instance().id())));
+        rows.forEach(
+                row ->
+                        office.submit(
+                                new CloudMapCommands.DeregisterInstance(
+                                        row.serviceId(), row.instance().id())));
         pass(1);
-        assertThat(office.submit(CloudMapState.SERVICES.deletion(rows.getFirst().serviceId()))).isInstanceOf(ResourceCommands.Stored.class);
+        assertThat(office.submit(CloudMapState.SERVICES.deletion(rows.getFirst().serviceId())))
+                .isInstanceOf(ResourceCommands.Stored.class);
         ecs.updateService(r -> r.cluster("demo").service("web").desiredCount(0));
         pass(4);
         assertThat(service().runningCount()).isZero();
@@ -146,36 +220,80 @@ class ServiceRegistriesTest extends BalancedFixture {
 
     @Test
     void aBridgeTaskOfATaskSetIsAnsweredWithItsHostPort() {
-        ecs.registerTaskDefinition(r -> r.family("bridge").containerDefinitions(Office.container("main").portMappings(p -> p.containerPort(80)).build()));
-        ecs.createService(r -> r.cluster("demo").serviceName("web").desiredCount(1).deploymentController(c -> c.type("EXTERNAL")));
-        ServiceRegistry registry = registry("web", "SRV", true).containerName("main").containerPort(80).build();
-        TaskSet set = ecs.createTaskSet(r -> r.cluster("demo").service("web").taskDefinition("bridge").externalId("blue")
-                .scale(s -> s.unit("PERCENT").value(100.0)).serviceRegistries(registry)).taskSet();
+        ecs.registerTaskDefinition(
+                r ->
+                        r.family("bridge")
+                                .containerDefinitions(
+                                        Office.container("main")
+                                                .portMappings(p -> p.containerPort(80))
+                                                .build()));
+        ecs.createService(
+                r ->
+                        r.cluster("demo")
+                                .serviceName("web")
+                                .desiredCount(1)
+                                .deploymentController(c -> c.type("EXTERNAL")));
+        ServiceRegistry registry =
+                registry("web", "SRV", true).containerName("main").containerPort(80).build();
+        TaskSet set =
+                ecs.createTaskSet(
+                                r ->
+                                        r.cluster("demo")
+                                                .service("web")
+                                                .taskDefinition("bridge")
+                                                .externalId("blue")
+                                                .scale(s -> s.unit("PERCENT").value(100.0))
+                                                .serviceRegistries(registry))
+                        .taskSet();
         assertThat(set.serviceRegistries()).containsExactly(registry);
         office.reconcile(new ServiceKey("demo", "web"));
         String task = id(tasks().getFirst().taskArn());
-        office.reportBindings(task, NetworkBinding.builder().containerPort(80).hostPort(32768).protocol("tcp").build());
+        office.reportBindings(
+                task,
+                NetworkBinding.builder().containerPort(80).hostPort(32768).protocol("tcp").build());
         String host = task + ".web.corp.internal.";
-        assertThat(answers()).containsExactly("web.corp.internal. 1 1 32768 " + host, host + " 192.0.2.1");
-        assertThat(instances().getFirst().instance().attributes()).containsEntry("ECS_TASK_SET_EXTERNAL_ID", "blue").containsKey("EC2_INSTANCE_ID");
+        assertThat(answers())
+                .containsExactly("web.corp.internal. 1 1 32768 " + host, host + " 192.0.2.1");
+        assertThat(instances().getFirst().instance().attributes())
+                .containsEntry("ECS_TASK_SET_EXTERNAL_ID", "blue")
+                .containsKey("EC2_INSTANCE_ID");
     }
 
     @Test
     void registriesAreValidatedAgainstRecordsAndNetworkMode() {
         assertInvalid("at most 1", registry("a", "A", true), registry("b", "A", true));
-        assertInvalid("do not require a value for 'containerPort'", registry("c", "A", true).containerName("main").containerPort(80));
+        assertInvalid(
+                "do not require a value for 'containerPort'",
+                registry("c", "A", true).containerName("main").containerPort(80));
         assertInvalid("either 'port' or", registry("d", "SRV", true));
-        assertInvalid("either 'port' or", registry("e", "SRV", true).port(80).containerName("main").containerPort(80));
-        assertInvalid("container other is not valid", registry("f", "SRV", true).containerName("other").containerPort(80));
-        assertInvalid("container port 81", registry("g", "SRV", true).containerName("main").containerPort(81));
+        assertInvalid(
+                "either 'port' or",
+                registry("e", "SRV", true).port(80).containerName("main").containerPort(80));
+        assertInvalid(
+                "container other is not valid",
+                registry("f", "SRV", true).containerName("other").containerPort(80));
+        assertInvalid(
+                "container port 81",
+                registry("g", "SRV", true).containerName("main").containerPort(81));
         assertInvalid("A or SRV", registry("h", "CNAME", true));
         office.definition("bridge");
-        ServiceRegistry address = registry("i", "A", true).containerName("main").containerPort(80).build();
-        assertThatThrownBy(() -> ecs.createService(r -> r.cluster("demo").serviceName("web").taskDefinition("bridge").desiredCount(1).serviceRegistries(address)))
+        ServiceRegistry address =
+                registry("i", "A", true).containerName("main").containerPort(80).build();
+        assertThatThrownBy(
+                        () ->
+                                ecs.createService(
+                                        r ->
+                                                r.cluster("demo")
+                                                        .serviceName("web")
+                                                        .taskDefinition("bridge")
+                                                        .desiredCount(1)
+                                                        .serviceRegistries(address)))
                 .hasMessageContaining("only SRV records");
     }
 
     private void assertInvalid(String message, ServiceRegistry.Builder... registries) {
-        assertThatThrownBy(() -> createWith(registries)).isInstanceOf(InvalidParameterException.class).hasMessageContaining(message);
+        assertThatThrownBy(() -> createWith(registries))
+                .isInstanceOf(InvalidParameterException.class)
+                .hasMessageContaining(message);
     }
 }
