@@ -22,6 +22,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.core.SdkRequest;
+import software.amazon.awssdk.core.protocol.MarshallLocation;
 import software.amazon.awssdk.core.protocol.MarshallingType;
 import software.amazon.awssdk.core.traits.ListTrait;
 import software.amazon.awssdk.services.acm.AcmClient;
@@ -94,6 +95,12 @@ class EveryOperationTest {
         String call(String name) throws ReflectiveOperationException {
             var builder = (SdkRequest.Builder) type().getMethod("builder").invoke(null);
             for (SdkField<?> field : ((SdkPojo) builder).sdkFields()) {
+                if (field.location() == MarshallLocation.PATH) {
+                    // The SDK sends no request without the members of its path.
+                    field.set(
+                            builder,
+                            field.memberName().equals("ResourceType") ? "hostedzone" : "name");
+                }
                 if (name != null
                         && field.memberName()
                                 .matches(
