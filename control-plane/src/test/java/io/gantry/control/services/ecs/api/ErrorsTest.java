@@ -48,10 +48,7 @@ class ErrorsTest {
 
     /** Their answer is the same whatever the state is. */
     private static final Set<String> STATELESS =
-            Set.of(
-                    "DiscoverPollEndpoint",
-                    "ListServicesByNamespace",
-                    "SubmitAttachmentStateChanges");
+            Set.of("DiscoverPollEndpoint", "SubmitAttachmentStateChanges");
 
     private static Set<String> operations() {
         return new TreeSet<>(new Office().api.api().operations());

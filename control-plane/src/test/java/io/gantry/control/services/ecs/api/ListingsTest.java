@@ -31,9 +31,8 @@ class ListingsTest {
     void thereIsOneForEachOperationWithPages() {
         Stream<String> paged =
                 new TreeSet<>(new Office().api.api().operations())
-                        .stream()
-                                .filter(each -> !each.equals("ListServicesByNamespace"))
-                                .filter(ListingsTest::hasPages);
+                        .stream().filter(ListingsTest::hasPages);
+
         assertThat(listings().map(Chapter::operation).collect(Collectors.toSet()))
                 .containsAll(paged.toList());
     }

@@ -244,6 +244,33 @@ class ServiceConnectTest extends AwsvpcFixture {
     }
 
     @Test
+    void aTestTrafficRuleReachesTheWorker() {
+        create(
+                "web",
+                serving(
+                        s ->
+                                s.clientAliases(
+                                        a ->
+                                                a.port(80)
+                                                        .testTrafficRules(
+                                                                t ->
+                                                                        t.header(
+                                                                                h ->
+                                                                                        h.name(
+                                                                                                        "x-next")
+                                                                                                .value(
+                                                                                                        v ->
+                                                                                                                v
+                                                                                                                        .exact(
+                                                                                                                                "yes")))))));
+        pass(2);
+
+        assertThat(endpoint().settings())
+                .extracting(Settings::testHeader, Settings::testValue)
+                .containsExactly("x-next", "yes");
+    }
+
+    @Test
     void servicesAreListedByNamespace() {
         ecs.createCluster(
                 r -> r.clusterName("second").serviceConnectDefaults(d -> d.namespace("elsewhere")));
