@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -50,7 +51,8 @@ final class ApiClient {
         this.region = region;
     }
 
-    private record Protocol(String signingName, String targetPrefix) {}
+    /** The prefix is null for the query protocol. */
+    private record Protocol(String signingName, @Nullable String targetPrefix) {}
 
     /** The API understood the request and refused it. */
     static final class RefusedException extends RuntimeException {
@@ -76,6 +78,31 @@ final class ApiClient {
     /** Calls an operation of CloudWatch Logs. */
     JsonNode callLogs(String operation, Map<String, ?> request) {
         return MAPPER.readTree(askAny(LOGS, "/", operation, MAPPER.writeValueAsBytes(request)));
+    }
+
+    QueryReply callEc2(String action, Map<String, String> parameters) {
+        return query("ec2", "2016-11-15", action, parameters);
+    }
+
+    QueryReply callElb(String action, Map<String, String> parameters) {
+        return query("elasticloadbalancing", "2015-12-01", action, parameters);
+    }
+
+    private QueryReply query(
+            String service, String version, String action, Map<String, String> parameters) {
+        var form = new StringBuilder("Action=" + action + "&Version=" + version);
+        parameters.forEach(
+                (name, value) ->
+                        form.append('&')
+                                .append(name)
+                                .append('=')
+                                .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
+        return QueryReply.parse(
+                askAny(
+                        new Protocol(service, null),
+                        "/",
+                        action,
+                        form.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Asks what only operators ask, such as {@code transfer-leadership}, of any node. */
@@ -184,7 +211,10 @@ final class ApiClient {
             return null;
         }
         if (response.statusCode() != 200) {
-            RefusedException refused = refused(operation, response.statusCode(), response.body());
+            RefusedException refused =
+                    protocol.targetPrefix() == null
+                            ? refused(operation, QueryReply.parse(response.body()))
+                            : refused(operation, response.statusCode(), response.body());
             if (refused.code().equals("ThrottlingException")) {
                 trouble = String.valueOf(refused.getMessage());
                 return null;
@@ -214,9 +244,14 @@ final class ApiClient {
             String region,
             Duration limit) {
         Map<String, String> headers = new HashMap<>();
-        headers.put("Content-Type", "application/x-amz-json-1.1");
+
         headers.put("User-Agent", Origin.OPERATOR.userAgent());
-        headers.put("X-Amz-Target", protocol.targetPrefix() + operation);
+        if (protocol.targetPrefix() == null) {
+            headers.put("Content-Type", "application/x-www-form-urlencoded");
+        } else {
+            headers.put("Content-Type", "application/x-amz-json-1.1");
+            headers.put("X-Amz-Target", protocol.targetPrefix() + operation);
+        }
         headers.putAll(
                 SigV4Signer.sign(
                         "POST",
@@ -245,6 +280,10 @@ final class ApiClient {
             Thread.currentThread().interrupt();
             throw new Failure("Interrupted.", interrupted);
         }
+    }
+
+    private static RefusedException refused(String operation, QueryReply error) {
+        return new RefusedException(operation, error.first("Code"), error.first("Message"));
     }
 
     static RefusedException refused(String operation, int status, byte[] body) {

@@ -1,6 +1,5 @@
 package io.gantry.launcher;
 
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,15 +24,13 @@ final class QuickstartCommand implements Callable<Integer> {
         Installation installation = shape.installation(layout, true);
         var session = new Session(installation, new Supervisor(layout, Distribution.own()));
         new Startup(session, progress).run();
-        Map<String, String> replies = new Sample(session, progress).deploy();
-        print(session, replies);
+        print(session, new Sample(session, progress).deploy());
     }
 
-    private static void print(Session session, Map<String, String> replies) {
+    private static void print(Session session, Sample.Deployed sample) {
         System.out.println();
         System.out.print(new StatusReport(session).text());
-        System.out.println();
-        replies.forEach((address, reply) -> System.out.printf("http://%s  %s%n", address, reply));
+
         Credentials credentials = session.credentials();
         if (credentials == null) {
             throw new Failure("The credentials are gone.");
@@ -50,6 +47,8 @@ final class QuickstartCommand implements Callable<Integer> {
                 aws ecs describe-services --services %s
                 aws ecs list-tasks --service-name %s
                 aws ecs update-service --service %s --desired-count 4
+
+                %s  %s
                 """,
                 session.installation().controlPlane().getFirst().url(),
                 session.region(),
@@ -58,6 +57,8 @@ final class QuickstartCommand implements Callable<Integer> {
                 credentials.secret(),
                 Sample.SERVICE,
                 Sample.SERVICE,
-                Sample.SERVICE);
+                Sample.SERVICE,
+                sample.url(),
+                sample.reply());
     }
 }

@@ -8,9 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +20,7 @@ import software.amazon.awssdk.services.ecs.model.DescribeServicesRequest;
 import software.amazon.awssdk.services.ecs.model.DescribeServicesResponse;
 import software.amazon.awssdk.services.ecs.model.DescribeTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.DescribeTaskDefinitionResponse;
+import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 import software.amazon.awssdk.services.ecs.model.NetworkMode;
 import software.amazon.awssdk.services.ecs.model.PortMapping;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
@@ -33,11 +32,13 @@ import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceResponse;
 
-/** A web service of two tasks, deployed through the public API. */
+/** A web service of two tasks behind a load balancer, deployed through the public API. */
 final class Sample {
     static final String CLUSTER = "default";
     static final String SERVICE = "hello";
     private static final int TASKS = Distribution.isTraining() ? 12 : 2;
+    private static final String CONTAINER = "web";
+    private static final int GRACE_SECONDS = 60;
     private static final int CONTAINER_PORT = 8080;
     private static final int ID_SHOWN = 12;
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -52,27 +53,30 @@ final class Sample {
         api = session.api();
     }
 
-    /** The replies of all tasks by address. */
-    Map<String, String> deploy() {
+    /** The URL of the sample, and what it replied. */
+    record Deployed(String url, String reply) {}
+
+    Deployed deploy() {
         ContainerDefinition container = container();
         String definition = taskDefinition(container);
-        apply(definition);
+        SampleBalancer balancer = SampleBalancer.ensure(api);
+        apply(definition, balancer.groupArn());
         progress.done(
                 "service %s asks for %d tasks of %s"
                         .formatted(SERVICE, TASKS, StatusReport.shortName(definition)));
-        Map<String, String> replies = Patience.await(LIMIT, this::replies);
-        if (replies == null) {
-            throw notSteady();
+        String reply = Patience.await(LIMIT, () -> reply(balancer.url()));
+        if (reply == null) {
+            throw notSteady(balancer);
         }
-        progress.done("steady: %d tasks run and answer".formatted(TASKS));
-        return replies;
+        progress.done("steady: %d tasks run, and the load balancer answers".formatted(TASKS));
+        return new Deployed(balancer.url(), reply);
     }
 
     private ContainerDefinition container() {
         var port = PortMapping.builder().containerPort(CONTAINER_PORT).hostPort(0).build();
         var container =
                 ContainerDefinition.builder()
-                        .name("web")
+                        .name(CONTAINER)
                         .essential(true)
                         .cpu(64)
                         .memory(64)
@@ -153,23 +157,35 @@ final class Sample {
         }
     }
 
-    private void apply(String definition) {
+    private void apply(String definition, String groupArn) {
+        var balancers =
+                List.of(
+                        LoadBalancer.builder()
+                                .targetGroupArn(groupArn)
+                                .containerName(CONTAINER)
+                                .containerPort(CONTAINER_PORT)
+                                .build());
         Service present = service();
         if (present == null) {
             var request =
                     CreateServiceRequest.builder()
                             .cluster(CLUSTER)
                             .serviceName(SERVICE)
+                            .loadBalancers(balancers)
+                            .healthCheckGracePeriodSeconds(GRACE_SECONDS)
                             .taskDefinition(definition)
                             .desiredCount(TASKS)
                             .build();
             api.call(request, CreateServiceResponse.class);
         } else if (!definition.equals(present.taskDefinition())
+                || !balancers.equals(present.loadBalancers())
                 || present.desiredCount() != TASKS) {
             var request =
                     UpdateServiceRequest.builder()
                             .cluster(CLUSTER)
                             .service(SERVICE)
+                            .loadBalancers(balancers)
+                            .healthCheckGracePeriodSeconds(GRACE_SECONDS)
                             .taskDefinition(definition)
                             .desiredCount(TASKS)
                             .build();
@@ -185,8 +201,8 @@ final class Sample {
                 .orElse(null);
     }
 
-    /** Null until the service is steady and each of its tasks answers. */
-    private @Nullable Map<String, String> replies() {
+    /** Null until the service is steady and one of its tasks answers through the balancer. */
+    private @Nullable String reply(String url) {
         Service service = service();
         if (service == null
                 || service.runningCount() != TASKS
@@ -194,16 +210,13 @@ final class Sample {
                 || service.deployments().size() != 1) {
             return null;
         }
-        Map<String, String> replies = new LinkedHashMap<>();
-        for (Task task : new ClusterReader(api).tasks(CLUSTER, SERVICE)) {
-            for (String address : StatusReport.addresses(task)) {
-                String reply = session.pages().text(URI.create("http://" + address + "/"));
-                if (reply != null && names(reply, task)) {
-                    replies.put(address, reply.strip());
-                }
-            }
-        }
-        return replies.size() == TASKS ? replies : null;
+        String reply = session.pages().text(URI.create(url + "/"));
+        return reply != null
+                        && new ClusterReader(api)
+                                .tasks(CLUSTER, SERVICE).stream()
+                                        .anyMatch(task -> names(reply, task))
+                ? reply.strip()
+                : null;
     }
 
     /** Where containers cannot reach the task metadata, they know but their own id. */
@@ -217,7 +230,7 @@ final class Sample {
                 .anyMatch(reply::contains);
     }
 
-    private Failure notSteady() {
+    private Failure notSteady(SampleBalancer balancer) {
         Service service = service();
         String events =
                 service == null
@@ -227,7 +240,11 @@ final class Sample {
                                 .map(ServiceEvent::message)
                                 .collect(Collectors.joining(System.lineSeparator()));
         return new Failure(
-                "The service is not steady after %d s. What it says, latest first:%n%s%n%s"
-                        .formatted(LIMIT.toSeconds(), events, new StatusReport(session).text()));
+                "The service is not steady after %d s. Its load balancer is %s%nWhat the service says, latest first:%n%s%n%s"
+                        .formatted(
+                                LIMIT.toSeconds(),
+                                balancer.state(),
+                                events,
+                                new StatusReport(session).text()));
     }
 }

@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +59,10 @@ final class LauncherIT {
         Result first = gantry("quickstart", "--port", String.valueOf(port));
         assertThat(first.code()).as(first.output()).isZero();
         Map<String, String> replies = replies(first.output());
-        assertThat(replies).as(first.output()).hasSize(2);
+        assertThat(replies).as(first.output()).hasSize(1);
+        assertThat(first.output().strip().lines().toList().getLast()).matches(REPLY);
+        Set<String> tasks = answersOfBothTasks(replies);
+        assertThat(replies(gantry("quickstart").output()).keySet()).isEqualTo(replies.keySet());
         assertThat(first.output())
                 .contains("leader", "export AWS_SECRET_ACCESS_KEY=", "aws ecs update-service");
 
@@ -72,7 +77,7 @@ final class LauncherIT {
         assertThat(again.code()).as(again.output()).isZero();
         assertThat(tasks(installation, null)).hasSize(2);
         // Replies name the container or the process: they are the same ones.
-        assertThat(answers(replies)).isEqualTo(replies);
+        assertThat(answersOfBothTasks(replies)).isEqualTo(tasks);
 
         assertThat(gantry("up").output()).contains("all processes run already");
         List<String> agents = agents(installation);
@@ -176,6 +181,20 @@ final class LauncherIT {
             replies.put(matcher.group(1), matcher.group(2));
         }
         return replies;
+    }
+
+    private static Set<String> answersOfBothTasks(Map<String, String> replies) {
+        Set<String> seen = new TreeSet<>();
+        Patience.await(
+                LIMIT,
+                () -> {
+                    answers(replies).values().stream()
+                            .filter(each -> each.startsWith("Hello"))
+                            .forEach(seen::add);
+                    return seen.size() >= 2 ? seen : null;
+                });
+        assertThat(seen).hasSize(2);
+        return seen;
     }
 
     private static Map<String, String> answers(Map<String, String> expected) {

@@ -74,7 +74,11 @@ final class LoadBalancerIT {
             ecs.deleteService(r -> r.cluster(NAME).service(NAME).force(true));
             elb.deleteLoadBalancer(r -> r.loadBalancerArn(balancer.loadBalancerArn()));
         }
-        Patiently.awaitTrue("the data planes' exit", () -> !runs(pid("w1")) && !runs(pid("w2")));
+        Patiently.awaitTrue(
+                "the nodes' removal",
+                () ->
+                        !(read(file("w1", "desired.json")) + read(file("w2", "desired.json")))
+                                .contains(balancer.loadBalancerArn()));
         Patiently.awaitTrue(
                 "the interfaces' release",
                 () -> ec2.describeNetworkInterfaces().networkInterfaces().isEmpty());
@@ -349,10 +353,6 @@ final class LoadBalancerIT {
     /** 0 while a new process writes the file. */
     private long pid(String worker) {
         return Long.parseLong("0" + read(file(worker, "lock")).strip());
-    }
-
-    private static boolean runs(long pid) {
-        return !read(Path.of("/proc/" + pid + "/cmdline")).isEmpty();
     }
 
     private static String read(Path file) {
