@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The log stream of one container. */
+/** The log stream of one container or balancer node. */
 record LogStream(
         LogsClient client, Supplier<List<AccessKey>> keys, AwsLogsOptions options, String name) {
     private static final String NOT_FOUND = "ResourceNotFoundException";

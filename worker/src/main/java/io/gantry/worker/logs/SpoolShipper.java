@@ -1,4 +1,4 @@
-package io.gantry.worker.logs;
+package io.gantry.worker.logs; import java.util.List; import io.gantry.common.model.AwsLogsOptions;
 
 import io.gantry.common.acs.AcsJson;
 import io.gantry.worker.session.AccessKey;
@@ -63,43 +63,12 @@ public final class SpoolShipper {
     private void send(LogSpool.Batch batch) throws IOException, InterruptedException {
         for (String group : batch.groups()) {
             try {
-                send(batch, group);
+                var options = new AwsLogsOptions(group, batch.region(), null, false, null, null);
+new LogStream(client, () -> List.of(key.get()), options, batch.stream()).put(batch.offset(), batch.events());
             } catch (LogsException rejected) {
                 warn("dropped lines for " + group + ": " + rejected.getMessage());
             }
         }
-    }
-
-    private void send(LogSpool.Batch batch, String group) throws IOException, InterruptedException {
-        try {
-            put(batch, group);
-        } catch (LogsException rejected) {
-            if (!rejected.is("ResourceNotFoundException")) {
-                throw rejected;
-            }
-            client.call(
-                    "CreateLogStream",
-                    Map.of("logGroupName", group, "logStreamName", batch.stream()),
-                    Map.of(),
-                    batch.region(),
-                    key.get());
-            put(batch, group);
-        }
-    }
-
-    private void put(LogSpool.Batch batch, String group) throws IOException, InterruptedException {
-        client.call(
-                "PutLogEvents",
-                Map.of(
-                        "logGroupName",
-                        group,
-                        "logStreamName",
-                        batch.stream(),
-                        "logEvents",
-                        batch.events()),
-                Map.of("x-gantry-log-offset", Long.toString(batch.offset())),
-                batch.region(),
-                key.get());
     }
 
     private void warn(String problem) {
