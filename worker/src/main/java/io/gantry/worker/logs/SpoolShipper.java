@@ -1,12 +1,13 @@
-package io.gantry.worker.logs; import java.util.List; import io.gantry.common.model.AwsLogsOptions;
+package io.gantry.worker.logs;
 
 import io.gantry.common.acs.AcsJson;
+import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.worker.session.AccessKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,7 +65,8 @@ public final class SpoolShipper {
         for (String group : batch.groups()) {
             try {
                 var options = new AwsLogsOptions(group, batch.region(), null, false, null, null);
-new LogStream(client, () -> List.of(key.get()), options, batch.stream()).put(batch.offset(), batch.events());
+                new LogStream(client, () -> List.of(key.get()), options, batch.stream())
+                        .put(batch.offset(), batch.events());
             } catch (LogsException rejected) {
                 warn("dropped lines for " + group + ": " + rejected.getMessage());
             }

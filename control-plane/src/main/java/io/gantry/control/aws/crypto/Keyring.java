@@ -149,6 +149,16 @@ public final class Keyring {
                 silent > 0);
     }
 
+    /** The key of a fingerprint, without asking other nodes. */
+    public EncryptionKey requireLocal(String fingerprint) {
+        EncryptionKey key = find(store.read(), fingerprint);
+        if (key == null) {
+            throw new KeyUnavailableException(
+                    "This node does not have the key " + fingerprint + " yet.", true);
+        }
+        return key;
+    }
+
     /** Stores the keys that are new, and returns all. No key is ever removed. */
     public List<EncryptionKey> merge(List<EncryptionKey> offered) {
         writing.lock();

@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 /** Gives load balancers their certificates, with the private keys decrypted. */
 public record CertificateKeys(Keyring keyring) {
     /**
-     * A certificate of the view's account and region, or null. Blocks if the node must first copy
-     * the encryption key from another node.
+     * A certificate of the view's account and region, or null. Asks no other node, so event loops
+     * may call it.
      *
-     * @throws io.gantry.control.aws.crypto.KeyUnavailableException if no node has that key
+     * @throws io.gantry.control.aws.crypto.KeyUnavailableException if this node has not copied the
+     *     encryption key yet
      */
     public BalancerConfig.@Nullable Certificate find(View view, String arn) {
         Resource<StoredCertificate> row = AcmState.CERTIFICATES.find(view, arn);
@@ -28,7 +29,7 @@ public record CertificateKeys(Keyring keyring) {
                 EncryptedValues.id(AcmState.CERTIFICATES.reference(arn), row.model().keyVersion());
         EncryptedValues.Value value = Check.present(view.get(EncryptedValues.TABLE, id), arn);
         String binding = EncryptedValues.binding(Check.present(view.realm(), "realm").home(), id);
-        byte[] key = keyring.require(value.fingerprint()).decrypt(value.ciphertext(), binding);
+        byte[] key = keyring.requireLocal(value.fingerprint()).decrypt(value.ciphertext(), binding);
         return new BalancerConfig.Certificate(
                 arn,
                 row.model().certificate() + row.model().chain(),

@@ -15,34 +15,35 @@ import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.Placement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Renders the balancer nodes of one worker, and the VPCs that they are in. */
-record BalancerAssignments(List<BalancerNode> nodes, List<VpcNetwork> vpcs) {
-    private static final Logger log = LoggerFactory.getLogger(BalancerAssignments.class);
+/**
+ * Renders the balancer nodes of one worker, and the VPCs that they are in.
+ *
+ * @param undecrypted why certificates were left out, by their ARNs
+ */
+record BalancerAssignments(
+        List<BalancerNode> nodes, List<VpcNetwork> vpcs, Map<String, String> undecrypted) {
 
     /** The rules of a balancer without security groups. */
     private static final List<VpcNetwork.Rule> ALLOW_ALL =
             List.of(new VpcNetwork.Rule(-1, -1, -1, "0.0.0.0/0", null));
 
     static BalancerAssignments of(State root, WorkerId worker, CertificateKeys keys) {
-        var all = new BalancerAssignments(new ArrayList<>(), new ArrayList<>());
+        var all = new BalancerAssignments(new ArrayList<>(), new ArrayList<>(), new TreeMap<>());
         BalancerNodes.placements(root).forEach(placement -> all.add(root, placement, worker, keys));
         return all;
     }
 
     /** Null if its key cannot be decrypted, so that the worker still gets everything else. */
-    private static BalancerConfig.@Nullable Certificate certificate(
+    private BalancerConfig.@Nullable Certificate certificate(
             CertificateKeys keys, State state, String arn) {
         try {
             return keys.find(state, arn);
         } catch (KeyUnavailableException unavailable) {
-            log.atError()
-                    .addKeyValue("certificate", arn)
-                    .addKeyValue("reason", unavailable.getMessage())
-                    .log("cannot decrypt a private key");
+            undecrypted.put(arn, String.valueOf(unavailable.getMessage()));
             return null;
         }
     }

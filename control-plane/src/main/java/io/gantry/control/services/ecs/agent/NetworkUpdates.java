@@ -17,17 +17,23 @@ import io.gantry.control.services.elb.core.BalancerConfigs;
 import io.gantry.control.services.elb.core.BalancerNodes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells a worker the desired state of the VPCs that it has tasks in, of its balancers and of its
  * zones, whenever that changes.
  */
 final class NetworkUpdates {
+    private static final Logger log = LoggerFactory.getLogger(NetworkUpdates.class);
+
+    private Map<String, String> undecrypted = Map.of();
     private final ZoneUpdates zones = new ZoneUpdates();
     private DnsConfig sentDns = DnsConfig.NONE;
     private List<ClusterState> seen = List.of();
@@ -87,6 +93,7 @@ final class NetworkUpdates {
                         > 0;
         if (!row.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)
                 || (isUnchanged(states.all())
+                        && !lacksKeys()
                         && !zones.isStale(installation)
                         && !(balanced && changed(seenRoot, root)))) {
             return null;
@@ -122,6 +129,12 @@ final class NetworkUpdates {
                         Check.present(root.realm(), "realm").account(),
                         taskVpcs);
         BalancerAssignments balancers = BalancerAssignments.of(root, row.id(), keys);
+        if (!balancers.undecrypted().isEmpty() && !balancers.undecrypted().equals(undecrypted)) {
+            log.atWarn()
+                    .addKeyValue("certificates", balancers.undecrypted())
+                    .log("cannot decrypt private keys, retrying");
+        }
+        undecrypted = balancers.undecrypted();
         for (VpcNetwork vpc : balancers.vpcs()) {
             if (networks.stream().noneMatch(other -> other.vni() == vpc.vni())) {
                 networks.add(vpc);
@@ -144,6 +157,11 @@ final class NetworkUpdates {
         sentNodes = balancers.nodes();
         return new AcsMessage.GantryNetworkMessage(
                 networks, sentNodes, dns, serviceConnect, root.sequence());
+    }
+
+    /** Whether certificates wait for an encryption key, whose arrival changes no state. */
+    boolean lacksKeys() {
+        return !undecrypted.isEmpty();
     }
 
     private boolean isUnchanged(List<ClusterState> states) {

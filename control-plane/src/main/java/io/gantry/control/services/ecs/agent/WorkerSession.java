@@ -151,6 +151,9 @@ final class WorkerSession {
             return;
         }
         context.timers().after(WATCH, this::watch);
+        if (networks.lacksKeys()) {
+            look();
+        }
     }
 
     /** For how long nothing has been heard of the agent, at the least. */

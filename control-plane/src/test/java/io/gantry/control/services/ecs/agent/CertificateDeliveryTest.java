@@ -1,0 +1,157 @@
+package io.gantry.control.services.ecs.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.model.WorkerId;
+import io.gantry.common.traffic.BalancerConfig;
+import io.gantry.common.traffic.BalancerNode;
+import io.gantry.control.TestNode;
+import io.gantry.control.aws.crypto.EncryptionKey;
+import io.gantry.control.aws.crypto.Keyring;
+import io.gantry.control.kernel.tls.CertificateAuthority;
+import io.gantry.control.kernel.tls.TlsMode;
+import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
+import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.elb.ElbFixture;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.acm.AcmClient;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.Attribute;
+import software.amazon.awssdk.services.ecs.model.Resource;
+
+/** A session on a node that has not copied the encryption key yet. */
+@SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
+final class CertificateDeliveryTest implements Outbound, Keyring.Store {
+    private final ElbFixture fixture = new ElbFixture();
+    private final TestNode node = fixture.node;
+    private List<EncryptionKey> keys = List.of();
+    private List<BalancerNode> sent = List.of();
+
+    @Test
+    void theSessionAsksNoOtherNodeAndSendsTheCertificateOnceTheKeyIsThere() {
+        var exchanges = new AtomicInteger();
+        var keyring =
+                new Keyring(
+                        this,
+                        _ -> {
+                            exchanges.incrementAndGet();
+                            return Keyring.Exchange.NONE;
+                        });
+        var sessions =
+                new Sessions(
+                        node.log,
+                        node.log,
+                        node.context.live(),
+                        node.time,
+                        node.time,
+                        "n1",
+                        false,
+                        keyring);
+        sessions.start();
+        WorkerId worker = connectedWorker();
+        sessions.open(worker, node.log.ecs().workers().get(worker).session(), this);
+        node.time.advance(Duration.ofSeconds(2));
+        node.tls.update(CertificateAuthority.generate(node.time.now()), TlsMode.OFF);
+        String certificate =
+                node.client(AcmClient.builder())
+                        .requestCertificate(r -> r.domainName("shop.test"))
+                        .certificateArn();
+        String balancer = fixture.balancer("web", "application");
+        String group = fixture.group("app");
+        fixture.elb.createListener(
+                r ->
+                        r.loadBalancerArn(balancer)
+                                .protocol("HTTPS")
+                                .port(443)
+                                .certificates(c -> c.certificateArn(certificate))
+                                .defaultActions(ElbFixture.forward(group)));
+
+        node.time.advance(Duration.ofSeconds(3));
+        assertThat(certificates()).isEmpty();
+
+        keyring.merge(node.context.keyring().merge(List.of()));
+        node.time.advance(Duration.ofSeconds(1));
+        assertThat(certificates())
+                .extracting(BalancerConfig.Certificate::arn)
+                .containsExactly(certificate);
+        assertThat(exchanges).hasValue(0);
+    }
+
+    private List<BalancerConfig.Certificate> certificates() {
+        return sent.getFirst().config().listeners().getFirst().certificates();
+    }
+
+    private WorkerId connectedWorker() {
+        EcsClient ecs = node.client(EcsClient.builder());
+        ecs.createCluster(r -> r.clusterName("default"));
+        var resources =
+                Stream.of("CPU", "MEMORY")
+                        .map(
+                                name ->
+                                        Resource.builder()
+                                                .name(name)
+                                                .type("INTEGER")
+                                                .integerValue(1024)
+                                                .build())
+                        .toList();
+        var attributes =
+                Map.of(
+                                VpcNetwork.MODE_ATTRIBUTE,
+                                "enforced",
+                                VpcNetwork.TUNNEL_ATTRIBUTE,
+                                "192.0.2.1:8703",
+                                BalancerNode.RANGE_ATTRIBUTE,
+                                "192.0.2.224/28")
+                        .entrySet()
+                        .stream()
+                        .map(
+                                each ->
+                                        Attribute.builder()
+                                                .name(each.getKey())
+                                                .value(each.getValue())
+                                                .build())
+                        .toList();
+        String arn =
+                ecs.registerContainerInstance(
+                                r -> r.totalResources(resources).attributes(attributes))
+                        .containerInstance()
+                        .containerInstanceArn();
+        WorkerId worker = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
+        node.submit(new ConnectWorker(worker, "n1", new Worker.AgentVersion(null, null, null)));
+        return worker;
+    }
+
+    @Override
+    public void send(AcsMessage message) {
+        if (message instanceof AcsMessage.GantryNetworkMessage network) {
+            sent = network.balancers();
+        }
+    }
+
+    @Override
+    public boolean writable() {
+        return true;
+    }
+
+    @Override
+    public void close(String reason) {
+        throw new AssertionError(reason);
+    }
+
+    @Override
+    public List<EncryptionKey> read() {
+        return keys;
+    }
+
+    @Override
+    public void write(List<EncryptionKey> written) {
+        keys = written;
+    }
+}
