@@ -168,14 +168,10 @@ class ServiceRegistriesTest extends BalancedFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void onlyHealthyTasksAreAnswered(boolean customHealth) {
-        instance =
-                office.worker(
-                        "demo",
-                        ENFORCED,
-                        "ecs.capability.container-health-check",
-                        "com.amazonaws.ecs.capability.docker-remote-api.1.24");
-        register(c -> c.healthCheck(h -> h.command("CMD", "true")));
-        createWith(registry("web", "A", customHealth));
+        var checked = register(c -> c.healthCheck(h -> h.command("CMD", "true")));
+Stream<String> capabilities = checked.requiresAttributes().stream().map(attribute -> attribute.name());
+instance = office.worker("demo", Stream.concat(Stream.of(ENFORCED, "ecs.availability-zone=us-east-1a"), capabilities).toArray(String[]::new));
+createWith(registry("web", "A", customHealth));
         pass(1);
         assertThat(answers()).isEmpty();
         assertThat(instances()).hasSize(customHealth ? 2 : 0);
