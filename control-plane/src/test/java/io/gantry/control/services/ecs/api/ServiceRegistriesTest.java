@@ -169,9 +169,16 @@ class ServiceRegistriesTest extends BalancedFixture {
     @ValueSource(booleans = {true, false})
     void onlyHealthyTasksAreAnswered(boolean customHealth) {
         var checked = register(c -> c.healthCheck(h -> h.command("CMD", "true")));
-Stream<String> capabilities = checked.requiresAttributes().stream().map(attribute -> attribute.name());
-instance = office.worker("demo", Stream.concat(Stream.of(ENFORCED, "ecs.availability-zone=us-east-1a"), capabilities).toArray(String[]::new));
-createWith(registry("web", "A", customHealth));
+        Stream<String> capabilities =
+                checked.requiresAttributes().stream().map(attribute -> attribute.name());
+        instance =
+                office.worker(
+                        "demo",
+                        Stream.concat(
+                                        Stream.of(ENFORCED, "ecs.availability-zone=us-east-1a"),
+                                        capabilities)
+                                .toArray(String[]::new));
+        createWith(registry("web", "A", customHealth));
         pass(1);
         assertThat(answers()).isEmpty();
         assertThat(instances()).hasSize(customHealth ? 2 : 0);

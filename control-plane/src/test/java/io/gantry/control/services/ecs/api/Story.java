@@ -6,8 +6,11 @@ import io.gantry.common.check.Check;
 import io.gantry.common.time.VirtualTime;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.Json;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.servicediscovery.core.CloudMapState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -67,6 +70,16 @@ final class Story {
 
     private Story() {
         BalancerRows.create(office::submit, DefaultVpc.id(office.log.state()));
+        var registry =
+                software.amazon.awssdk.services.servicediscovery.model.Service.builder()
+                        .id("srv-web")
+                        .namespaceId("ns-web")
+                        .name("web")
+                        .build();
+        office.submit(
+                new ResourceCommands.PutResource(
+                        Resource.of(
+                                registry.id(), new CloudMapState.ServiceRow(registry, Map.of()))));
     }
 
     static List<Chapter> chapters() {
