@@ -54,7 +54,10 @@ final class ServedClient implements AutoCloseable {
                         vertx, vertx, address, port -> port, (_, _, _) -> true, _ -> {}));
     }
 
-    /** A name appears in the hosts file only once its listener and its rule are there. */
+    /**
+     * The rules come first, because those of an earlier process may lead to the port of another
+     * endpoint. A name appears in the hosts file last, when it can be called.
+     */
     void reconcile(List<Endpoint> endpoints) throws IOException, TimeoutException {
         if (endpoints.equals(applied)) {
             return;
@@ -64,10 +67,14 @@ final class ServedClient implements AutoCloseable {
         }
         applied = null;
         ports = ports.next(endpoints);
-        await(egress.apply(ProxyConfigs.egress(endpoints, ports)));
-        if (!ports.equals(forwarded)) {
-            HostsFile hosts = HostsFile.of(wired.readHosts(), ports.names());
+        HostsFile hosts =
+                ports.equals(forwarded) ? null : HostsFile.of(wired.readHosts(), ports.names());
+        if (hosts != null) {
+            forwarded = null;
             wired.applyRules(ports.nftables(hosts));
+        }
+        await(egress.apply(ProxyConfigs.egress(endpoints, ports)));
+        if (hosts != null) {
             Files.writeString(wired.hosts(), hosts.addition(), StandardOpenOption.APPEND);
             forwarded = ports;
         }
