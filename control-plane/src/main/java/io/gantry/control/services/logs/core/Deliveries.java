@@ -16,7 +16,7 @@ public final class Deliveries {
     /** By name; a resource has at most one. */
     public static final ResourceType<DeliverySource> SOURCES =
             type("logs.deliverySources", DeliverySource.class, "delivery source")
-                    .uniqueName(source -> source.resourceArns().getFirst())
+                    .uniqueName(source -> String.join(",", source.resourceArns()))
                     .build();
 
     /** By name. */

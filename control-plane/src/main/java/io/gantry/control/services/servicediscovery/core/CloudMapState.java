@@ -20,7 +20,9 @@ public final class CloudMapState {
     public record NamespaceRow(Namespace namespace, @Nullable String vpcId) {
         /** The name for DiscoverInstances, which is unique although names are not. */
         public String httpName() {
-            return namespace.properties().httpProperties().httpName();
+            return namespace.properties() == null
+                    ? namespace.name()
+                    : namespace.properties().httpProperties().httpName();
         }
     }
 
