@@ -1,0 +1,104 @@
+terraform {
+  required_providers {
+    aws = { source = "hashicorp/aws" }
+  }
+}
+
+provider "aws" {}
+
+resource "aws_vpc" "main" {
+  count      = 2
+  cidr_block = "10.${count.index}.0.0/16"
+}
+
+resource "aws_subnet" "main" {
+  vpc_id     = aws_vpc.main[0].id
+  cidr_block = "10.0.0.0/24"
+}
+
+resource "aws_lb" "main" {
+  name               = "named"
+  load_balancer_type = "network"
+  internal           = true
+  subnets            = [aws_subnet.main.id]
+}
+
+resource "aws_route53_zone" "public" {
+  name          = "example.test"
+  force_destroy = true
+  tags          = { team = "web" }
+}
+
+resource "aws_route53_zone" "private" {
+  name          = "app.internal"
+  force_destroy = true
+
+  dynamic "vpc" {
+    for_each = aws_vpc.main
+    content {
+      vpc_id = vpc.value.id
+    }
+  }
+}
+
+data "aws_route53_zone" "public" {
+  name = aws_route53_zone.public.name
+  tags = aws_route53_zone.public.tags_all
+
+  depends_on = [aws_route53_zone.public]
+}
+
+resource "aws_route53_record" "apex" {
+  zone_id = data.aws_route53_zone.public.zone_id
+  name    = "example.test"
+  type    = "A"
+
+  alias {
+    name                   = aws_lb.main.dns_name
+    zone_id                = aws_lb.main.zone_id
+    evaluate_target_health = true
+  }
+}
+
+resource "aws_route53_record" "wildcard" {
+  zone_id = aws_route53_zone.public.zone_id
+  name    = "*"
+  type    = "TXT"
+  ttl     = 300
+  records = ["v=spf1 -all", "first\"\"second"]
+}
+
+resource "aws_route53_record" "weighted" {
+  count          = 2
+  zone_id        = aws_route53_zone.private.zone_id
+  name           = "db"
+  type           = "A"
+  ttl            = 5
+  records        = ["10.0.0.1${count.index}"]
+  set_identifier = "replica ${count.index}"
+
+  weighted_routing_policy {
+    weight = count.index
+  }
+}
+
+resource "aws_acm_certificate" "main" {
+  domain_name       = "shop.example.test"
+  validation_method = "DNS"
+}
+
+resource "aws_route53_record" "validation" {
+  for_each = { for option in aws_acm_certificate.main.domain_validation_options : option.domain_name => option }
+
+  zone_id         = aws_route53_zone.public.zone_id
+  name            = each.value.resource_record_name
+  type            = each.value.resource_record_type
+  records         = [each.value.resource_record_value]
+  ttl             = 60
+  allow_overwrite = true
+}
+
+resource "aws_acm_certificate_validation" "main" {
+  certificate_arn         = aws_acm_certificate.main.arn
+  validation_record_fqdns = [for record in aws_route53_record.validation : record.fqdn]
+}
