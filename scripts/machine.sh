@@ -41,7 +41,7 @@ install_packages() {
 require_engine() {
     engine_answers || require_commands dockerd:docker.io
     require_commands busybox:busybox-static ip:iproute2 nft:nftables conntrack:conntrack iptables:iptables
-    require_commands keepalived:keepalived
+    require_commands keepalived:keepalived dig:dnsutils
 }
 
 stop_dockerd() {

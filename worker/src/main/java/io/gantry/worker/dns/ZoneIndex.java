@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,7 +92,20 @@ final class ZoneIndex {
     private final Map<Name, Node> nodes = new HashMap<>();
     private List<Record> negativeAuthority = List.of();
 
-    ZoneIndex(Zone zone) {
+    /** Empty if the zone's name is malformed, so that the other zones are still served. */
+    static Stream<ZoneIndex> of(Zone zone) {
+        try {
+            return Stream.of(new ZoneIndex(zone));
+        } catch (IllegalArgumentException malformed) {
+            log.atWarn()
+                    .addKeyValue("zone", zone.name())
+                    .addKeyValue("error", malformed.getMessage())
+                    .log("zone ignored");
+            return Stream.empty();
+        }
+    }
+
+    private ZoneIndex(Zone zone) {
         origin = ZoneFileSyntax.name(zone.name());
         nodes.put(origin, new Node());
         for (RecordSet set : zone.records()) {

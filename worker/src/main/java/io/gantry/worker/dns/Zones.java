@@ -39,7 +39,7 @@ public final class Zones {
 
     private static Map<Name, ZoneIndex> index(List<Zone> zones) {
         return zones.stream()
-                .map(ZoneIndex::new)
+                .flatMap(ZoneIndex::of)
                 .collect(Collectors.toMap(ZoneIndex::origin, zone -> zone, (first, _) -> first));
     }
 

@@ -1,38 +1,67 @@
-package io.gantry.worker.dns; import java.net.InetSocketAddress; import java.io.IOException; import java.nio.charset.StandardCharsets; import java.util.HexFormat; import java.util.Random; import java.util.Arrays; import java.util.ArrayList; import java.util.stream.Stream; import java.util.List; import java.util.Collections; import java.util.stream.IntStream;
+package io.gantry.worker.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.dns.RecordSet;
 import io.gantry.common.dns.Zone;
 import io.gantry.common.net.TestPorts;
+import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Queries servers on the loopback with BIND's {@code dig}. */
 final class NameServerTest {
-    private static final List<String> MANY = IntStream.rangeClosed(1, 100).mapToObj(i -> "10.0.1." + i).toList();
-    static final Zone ZONE = zone("app.test.",
-            set("db", "A", "10.0.0.5"),
-            set("www", "CNAME", "db.app.test"),
-            set("out", "CNAME", "real.outside.test."),
-            set("loop", "CNAME", "loop.app.test."),
-            set("_http._tcp", "SRV", "1 2 8080 db.app.test."),
-            set("text", "TXT", "\"a b\"\"\\101\\\\101\""),
-            set("\\052.wild", "A", "10.0.0.9"),
-            set("taken.wild", "TXT", "\"x\""),
-            set("child", "NS", "ns.elsewhere.test."),
-            set("broken", "A", "not an address"),
-            new RecordSet("alias.app.test", "A", 0, List.of(), RecordSet.Routing.SIMPLE, 0, "db.app.test."),
-            new RecordSet("self.app.test", "A", 0, List.of(), RecordSet.Routing.SIMPLE, 0, "self.app.test."),
-            RecordSet.simple("big.app.test", "A", 60, MANY),
-            RecordSet.simple("medium.app.test", "A", 60, MANY.subList(0, 50)),
-            RecordSet.multivalue("tasks.app.test", "A", 60, MANY.subList(0, 12)),
-            RecordSet.weighted("split.app.test", "A", 60, List.of("10.0.2.1"), 1),
-            RecordSet.weighted("split.app.test", "A", 60, List.of("10.0.2.2"), 0),
-            RecordSet.weighted("split.app.test", "A", 60, List.of("10.0.2.3"), 3));
+    private static final List<String> MANY =
+            IntStream.rangeClosed(1, 100).mapToObj(i -> "10.0.1." + i).toList();
+    static final Zone ZONE =
+            zone(
+                    "app.test.",
+                    set("db", "A", "10.0.0.5"),
+                    set("www", "CNAME", "db.app.test"),
+                    set("out", "CNAME", "real.outside.test."),
+                    set("loop", "CNAME", "loop.app.test."),
+                    set("_http._tcp", "SRV", "1 2 8080 db.app.test."),
+                    set("text", "TXT", "\"a b\"\"\\101\\\\101\""),
+                    set("\\052.wild", "A", "10.0.0.9"),
+                    set("taken.wild", "TXT", "\"x\""),
+                    set("child", "NS", "ns.elsewhere.test."),
+                    set("broken", "A", "not an address"),
+                    new RecordSet(
+                            "alias.app.test",
+                            "A",
+                            0,
+                            List.of(),
+                            RecordSet.Routing.SIMPLE,
+                            0,
+                            "db.app.test."),
+                    new RecordSet(
+                            "self.app.test",
+                            "A",
+                            0,
+                            List.of(),
+                            RecordSet.Routing.SIMPLE,
+                            0,
+                            "self.app.test."),
+                    RecordSet.simple("big.app.test", "A", 60, MANY),
+                    RecordSet.simple("medium.app.test", "A", 60, MANY.subList(0, 50)),
+                    RecordSet.multivalue("tasks.app.test", "A", 60, MANY.subList(0, 12)),
+                    RecordSet.weighted("split.app.test", "A", 60, List.of("10.0.2.1"), 1),
+                    RecordSet.weighted("split.app.test", "A", 60, List.of("10.0.2.2"), 0),
+                    RecordSet.weighted("split.app.test", "A", 60, List.of("10.0.2.3"), 3));
 
     private final List<NameServer> servers = new ArrayList<>();
 
@@ -41,12 +70,14 @@ final class NameServerTest {
     }
 
     private static Zone zone(String name, RecordSet... sets) {
-        RecordSet soa = RecordSet.simple(name, "SOA", 900, List.of("ns.test. admin.test. 1 7200 900 1209600 15"));
+        RecordSet soa =
+                RecordSet.simple(
+                        name, "SOA", 900, List.of("ns.test. admin.test. 1 7200 900 1209600 15"));
         return new Zone(name, Stream.concat(Stream.of(soa), Stream.of(sets)).toList());
     }
 
     private static InetSocketAddress loopback(int port) {
-        return new InetSocketAddress("127.0.0.1", port);
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
     private int start(Zones zones) throws IOException {
@@ -73,8 +104,9 @@ final class NameServerTest {
 
     @Test
     void answersEachKindOfRecord() throws Exception {
-        int port = start(Zones.authoritative(List.of(ZONE)));
-        assertThat(dig(port, "DB.App.test")).contains("status: NOERROR", "flags: qr aa rd;", "DB.App.test. 60 IN A 10.0.0.5");
+        int port = start(Zones.authoritative(List.of(ZONE, zone("malformed..test."))));
+        assertThat(dig(port, "DB.App.test"))
+                .contains("status: NOERROR", "flags: qr aa rd;", "DB.App.test. 60 IN A 10.0.0.5");
         assertThat(dig(port, "+short +tcp www.app.test")).isEqualTo("db.app.test.\n10.0.0.5");
         assertThat(dig(port, "+short _http._tcp.app.test SRV")).isEqualTo("1 2 8080 db.app.test.");
         assertThat(dig(port, "+short text.app.test TXT")).isEqualTo("\"a b\" \"A\\\\101\"");
@@ -86,10 +118,16 @@ final class NameServerTest {
     void tellsMissingNamesFromMissingTypes() throws Exception {
         int port = start(Zones.authoritative(List.of(ZONE)));
         String soa = "app.test. 15 IN SOA ns.test.";
-        for (String query : List.of("nothing.app.test", "below.taken.wild.app.test", "broken.app.test")) {
+        for (String query :
+                List.of("nothing.app.test", "below.taken.wild.app.test", "broken.app.test")) {
             assertThat(dig(port, query)).contains("status: NXDOMAIN", soa);
         }
-        for (String query : List.of("db.app.test AAAA", "_tcp.app.test", "taken.wild.app.test", "self.app.test")) {
+        for (String query :
+                List.of(
+                        "db.app.test AAAA",
+                        "_tcp.app.test",
+                        "taken.wild.app.test",
+                        "self.app.test")) {
             assertThat(dig(port, query)).contains("status: NOERROR", "ANSWER: 0", soa);
         }
         assertThat(dig(port, "loop.app.test")).contains("status: SERVFAIL");
@@ -100,7 +138,8 @@ final class NameServerTest {
         int port = start(Zones.authoritative(List.of(ZONE)));
         assertThat(dig(port, "real.outside.test")).contains("status: REFUSED");
         assertThat(dig(port, "+short out.app.test")).isEqualTo("real.outside.test.");
-        assertThat(dig(port, "x.child.app.test")).contains("flags: qr rd;", "child.app.test. 60 IN NS ns.elsewhere.test.");
+        assertThat(dig(port, "x.child.app.test"))
+                .contains("flags: qr rd;", "child.app.test. 60 IN NS ns.elsewhere.test.");
         assertThat(dig(port, "app.test AXFR")).contains("Transfer failed");
         assertThat(dig(port, "+edns=1 +noednsnegotiation db.app.test")).contains("status: BADVERS");
     }
@@ -109,9 +148,12 @@ final class NameServerTest {
     void truncatesToWhatTheClientAccepts() throws Exception {
         int port = start(Zones.authoritative(List.of(ZONE)));
         assertThat(dig(port, "+noedns +ignore medium.app.test")).contains(" tc ");
-        assertThat(dig(port, "+ignore medium.app.test")).contains("ANSWER: 50,").doesNotContain(" tc ");
+        assertThat(dig(port, "+ignore medium.app.test"))
+                .contains("ANSWER: 50,")
+                .doesNotContain(" tc ");
         assertThat(dig(port, "+bufsize=4096 +ignore big.app.test")).contains(" tc ");
-        assertThat(dig(port, "+short big.app.test").lines()).containsExactlyInAnyOrderElementsOf(MANY);
+        assertThat(dig(port, "+short big.app.test").lines())
+                .containsExactlyInAnyOrderElementsOf(MANY);
     }
 
     @Test
@@ -127,16 +169,37 @@ final class NameServerTest {
 
     @Test
     void aResolverForwardsWhatItsZonesDoNotCover() throws Exception {
-        int upstream = start(Zones.authoritative(List.of(zone("test.",
-                RecordSet.simple("real.outside.test", "A", 30, List.of("192.0.2.1")),
-                RecordSet.simple("big.outside.test", "A", 30, MANY),
-                RecordSet.simple("outside.test", "A", 30, List.of("192.0.2.2")),
-                RecordSet.simple("hidden.app.test", "A", 30, List.of("192.0.2.3"))))));
-        Zone published = zone("outside.test.", RecordSet.simple("own.outside.test", "A", 30, List.of("192.0.2.4")));
+        int upstream =
+                start(
+                        Zones.authoritative(
+                                List.of(
+                                        zone(
+                                                "test.",
+                                                RecordSet.simple(
+                                                        "real.outside.test",
+                                                        "A",
+                                                        30,
+                                                        List.of("192.0.2.1")),
+                                                RecordSet.simple("big.outside.test", "A", 30, MANY),
+                                                RecordSet.simple(
+                                                        "outside.test",
+                                                        "A",
+                                                        30,
+                                                        List.of("192.0.2.2")),
+                                                RecordSet.simple(
+                                                        "hidden.app.test",
+                                                        "A",
+                                                        30,
+                                                        List.of("192.0.2.3"))))));
+        Zone published =
+                zone(
+                        "outside.test.",
+                        RecordSet.simple("own.outside.test", "A", 30, List.of("192.0.2.4")));
         var forwarder = new Forwarder(List.of(loopback(TestPorts.reserve(1)), loopback(upstream)));
         int port = start(Zones.ofVpc(List.of(ZONE), List.of(published), forwarder));
 
-        assertThat(dig(port, "+short real.outside.test outside.test own.outside.test")).isEqualTo("192.0.2.1\n192.0.2.2\n192.0.2.4");
+        assertThat(dig(port, "+short real.outside.test outside.test own.outside.test"))
+                .isEqualTo("192.0.2.1\n192.0.2.2\n192.0.2.4");
         assertThat(dig(port, "+short out.app.test")).isEqualTo("real.outside.test.\n192.0.2.1");
         assertThat(dig(port, "+short big.outside.test").lines()).hasSize(100);
         assertThat(dig(port, "own.outside.test AAAA")).contains("status: NOERROR");
@@ -151,7 +214,9 @@ final class NameServerTest {
     @Test
     void malformedAndUnfinishedQueriesDoNotAffectOthers() throws Exception {
         int port = start(Zones.authoritative(List.of(ZONE)));
-        try (var udp = new DatagramSocket(loopback(0)); var unfinished = new Socket("127.0.0.1", port); var oversized = new Socket("127.0.0.1", port)) {
+        try (var udp = new DatagramSocket(loopback(0));
+                var unfinished = new Socket(InetAddress.getLoopbackAddress(), port);
+                var oversized = new Socket(InetAddress.getLoopbackAddress(), port)) {
             // The name of the question is a pointer to itself.
             byte[] loop = HexFormat.of().parseHex("abcd01000001000000000000c00c00010001");
             udp.send(new DatagramPacket(new byte[0], 0, loopback(port)));
@@ -159,7 +224,8 @@ final class NameServerTest {
             var response = new DatagramPacket(new byte[512], 512);
             udp.setSoTimeout(10_000);
             udp.receive(response);
-            assertThat(HexFormat.of().formatHex(response.getData(), 0, response.getLength())).isEqualTo("abcd81010000000000000000");
+            assertThat(HexFormat.of().formatHex(response.getData(), 0, response.getLength()))
+                    .isEqualTo("abcd81010000000000000000");
 
             unfinished.getOutputStream().write(new byte[] {0, 100, 1});
             oversized.getOutputStream().write(new byte[] {-1, -1});
@@ -173,13 +239,19 @@ final class NameServerTest {
     void anyPacketGetsABoundedResponseOrNone() {
         Zones zones = Zones.authoritative(List.of(ZONE));
         // tasks.app.test A, with EDNS and a cookie.
-        byte[] query = HexFormat.of().parseHex("123401000001000000000001057461736b730361707004746573740000010001"
-                + "000029100000000000000c000a00080102030405060708");
+        byte[] query =
+                HexFormat.of()
+                        .parseHex(
+                                "123401000001000000000001057461736b730361707004746573740000010001"
+                                        + "000029100000000000000c000a00080102030405060708");
         var random = new Random(1);
         int answered = 0;
         for (int round = 0; round < Integer.getInteger("gantry.fuzz", 5_000); round++) {
-            byte[] packet = Arrays.copyOf(query, random.nextInt(4) == 0 ? 1 + random.nextInt(80) : query.length);
-            random.ints(random.nextInt(4), 0, packet.length).forEach(at -> packet[at] = (byte) random.nextInt());
+            byte[] packet =
+                    Arrays.copyOf(
+                            query, random.nextInt(4) == 0 ? 1 + random.nextInt(80) : query.length);
+            random.ints(random.nextInt(4), 0, packet.length)
+                    .forEach(at -> packet[at] = (byte) random.nextInt());
             byte[] response = Responses.to(packet, false, zones, random);
             if (packet.length < 12 || packet[2] < 0) {
                 assertThat(response).isEmpty();

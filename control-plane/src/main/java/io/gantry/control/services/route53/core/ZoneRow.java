@@ -25,12 +25,6 @@ public record ZoneRow(
         vpcs = List.copyOf(vpcs);
     }
 
-    /** The private zone of a Cloud Map namespace. */
-    public static ZoneRow ofNamespace(String name, String namespaceArn, Vpc vpc) {
-        String comment = "Created by AWS Cloud Map namespace with ARN " + namespaceArn;
-        return new ZoneRow(name, namespaceArn, comment, List.of(vpc), namespaceArn);
-    }
-
     public ZoneRow withComment(@Nullable String changed) {
         return new ZoneRow(name, callerReference, changed, vpcs, namespaceArn);
     }
