@@ -16,6 +16,7 @@ import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.acm.AcmModule;
 import io.gantry.control.services.acm.core.AcmState;
 import io.gantry.control.services.codedeploy.CodeDeployModule;
+import io.gantry.control.services.codedeploy.core.DeployState;
 import io.gantry.control.services.ec2.Ec2Module;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ecs.EcsModule;
@@ -63,6 +64,7 @@ public final class Modules implements Schema.Source {
         IamState.declare(schema);
         ElbState.declare(schema);
         AcmState.declare(schema);
+        DeployState.declare(schema);
         CloudMapState.declare(schema);
         Route53State.declare(schema);
         JoinGrant.declare(schema);
@@ -77,7 +79,7 @@ public final class Modules implements Schema.Source {
             @Nullable String dnsDomain) {
         return List.of(
                 ecs,
-                new CodeDeployModule(ecs.context()),
+                new CodeDeployModule(node, ecs),
                 new StsModule(
                         node,
                         new Authorizer(node.replica(), node.clock(), principals()),

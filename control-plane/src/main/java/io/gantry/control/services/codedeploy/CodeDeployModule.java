@@ -1,15 +1,18 @@
 package io.gantry.control.services.codedeploy;
 
 import io.gantry.common.wire.Api;
+import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.codedeploy.api.DeployApi;
 import io.gantry.control.services.codedeploy.api.DeployPermissions;
-import io.gantry.control.services.ecs.api.common.ApiContext;
+import io.gantry.control.services.codedeploy.controller.HookInvoker;
+import io.gantry.control.services.ecs.EcsModule;
 import java.util.List;
 
 /** Serves AWS CodeDeploy. */
-public record CodeDeployModule(ApiContext ecs) implements ServiceModule {
+public record CodeDeployModule(NodeContext node, EcsModule ecs) implements ServiceModule {
     @Override
     public Permissions permissions() {
         return DeployPermissions.declare();
@@ -17,6 +20,17 @@ public record CodeDeployModule(ApiContext ecs) implements ServiceModule {
 
     @Override
     public List<Api> apis() {
-        return List.of(new DeployApi(ecs).api());
+        return List.of(new DeployApi(node, ecs.context(), ecs.settings().hooks()).api());
+    }
+
+    @Override
+    public List<Controller> controllers() {
+        return List.of(
+                new HookInvoker(
+                        node.replica(),
+                        node.commands(),
+                        node.loops().leader(),
+                        ecs.settings().webhooks(),
+                        ecs.settings().hooks()));
     }
 }

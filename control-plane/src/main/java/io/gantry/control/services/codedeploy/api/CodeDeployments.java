@@ -122,6 +122,10 @@ final class CodeDeployments {
                                 request.deploymentGroupName())
                         .key();
         AppSpec spec = AppSpec.of(request.revision());
+        if (!spec.hooks().isEmpty()) {
+            throw AppSpec.invalid(
+                    "Hooks need a service with the CODE_DEPLOY deployment controller; the deploymentConfiguration of this one can have lifecycleHooks.");
+        }
         new Services(context, quorum)
                 .update(
                         UpdateServiceRequest.builder()
@@ -129,6 +133,9 @@ final class CodeDeployments {
                                 .service(key.name())
                                 .taskDefinition(spec.taskDefinition())
                                 .platformVersion(spec.platformVersion())
+                                .networkConfiguration(spec.network())
+                                .capacityProviderStrategy(
+                                        spec.capacity().isEmpty() ? null : spec.capacity())
                                 .forceNewDeployment(true)
                                 .build());
         ServiceDeployment begun =

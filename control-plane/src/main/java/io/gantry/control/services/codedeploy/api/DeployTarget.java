@@ -11,7 +11,8 @@ import software.amazon.awssdk.services.codedeploy.model.DeploymentGroupNameRequi
 
 /**
  * What CodeDeploy calls a service: the application and the deployment group that the console of ECS
- * would have made for it, and that {@code aws ecs deploy} assumes. Each service has them.
+ * would have made for it, and that {@code aws ecs deploy} assumes. Each service has them, unless
+ * its deployment controller is {@code CODE_DEPLOY}.
  */
 record DeployTarget(ServiceKey service) {
     private static final int LONGEST_PART = 46;
@@ -36,7 +37,7 @@ record DeployTarget(ServiceKey service) {
     static Service ofApplication(ClusterState state, String name) {
         return state.services()
                 .values()
-                .filter(Service::active)
+                .filter(each -> each.active() && !each.codeDeploy())
                 .filter(each -> new DeployTarget(each.key()).application().equals(name))
                 .findFirst()
                 .orElseThrow(() -> noApplication(name));
@@ -67,7 +68,7 @@ record DeployTarget(ServiceKey service) {
         return (CodeDeployException)
                 ApplicationDoesNotExistException.builder()
                         .message(
-                                "No application found for name: %s. Each service has one, AppECS-CLUSTER-SERVICE."
+                                "No application found for name: %s. Each service has one, AppECS-CLUSTER-SERVICE, unless its deployment controller is CODE_DEPLOY."
                                         .formatted(name))
                         .build();
     }

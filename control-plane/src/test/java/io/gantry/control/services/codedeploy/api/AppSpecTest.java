@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.codedeploy.model.InvalidRevisionException;
@@ -44,7 +45,9 @@ final class AppSpecTest {
                         YAML.replace("AWS::ECS", "aws::ecs"),
                         JSON,
                         "\uFEFF" + JSON)) {
-            assertThat(read(content)).as(content).isEqualTo(new AppSpec("web:2", null));
+            assertThat(read(content))
+                    .as(content)
+                    .isEqualTo(new AppSpec("web:2", null, null, null, List.of(), Map.of()));
         }
     }
 

@@ -11,6 +11,8 @@ import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.MemoryHttpClient;
 import io.gantry.control.aws.Authorizer;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.live.LocalLiveStore;
 import io.gantry.control.kernel.log.LocalLog;
 import io.gantry.control.kernel.raft.Release;
@@ -22,6 +24,7 @@ import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.api.task.CommandSessions;
 import io.gantry.control.services.ecs.api.task.SessionApi;
+import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
@@ -109,11 +112,34 @@ final class Office {
                         List.of(
                                 api.api().include(sessions.apis().getFirst()),
                                 sessions.apis().getLast(),
-                                new DeployApi(context).api(),
+                                new DeployApi(
+                                                node(),
+                                                context,
+                                                new HookTargets(
+                                                        Map.of(
+                                                                "check",
+                                                                URI.create(
+                                                                        "http://hooks.test/check"))))
+                                        .api(),
                                 new StsApi(log, new Authorizer(log, time, List.of())).api()),
                         (_, _, code, _) -> codes.merge(code, 1, Integer::sum));
         this.ecs = client(EcsClient.builder(), "us-east-1", "AKIA");
         this.sts = client(StsClient.builder(), "us-east-1", "AKIA");
+    }
+
+    private NodeContext node() {
+        return new NodeContext(
+                "n1",
+                log,
+                log,
+                live,
+                time,
+                ids,
+                new Random(3),
+                new NodeContext.Loops(time, time, time),
+                Waiting.BLOCKING,
+                NodeContext.Storage.inMemory(),
+                Keyring.inMemory());
     }
 
     private record FixedEndpoints() implements Endpoints {
