@@ -202,13 +202,19 @@ final class AppRevisions {
                 .applicationName(request.applicationName())
                 .revisions(
                         DeployRequests.batch(request.revisions())
-                                .flatMap(
+                                .<Resource<RevisionRow>>flatMap(
                                         each ->
                                                 Stream.ofNullable(
                                                         REVISIONS.find(
                                                                 context.state(),
                                                                 id(application, each))))
-                                .map(Resource::model).map(row -> RevisionInfo.builder().revisionLocation(row.location()).genericRevisionInfo(row.info()).build())
+                                .map(Resource::model)
+                                .map(
+                                        row ->
+                                                RevisionInfo.builder()
+                                                        .revisionLocation(row.location())
+                                                        .genericRevisionInfo(row.info())
+                                                        .build())
                                 .toList())
                 .build();
     }

@@ -163,8 +163,8 @@ record AppSpec(
             String name = String.valueOf(key);
             if (Arrays.stream(known).noneMatch(name::equalsIgnoreCase)) {
                 throw invalid(
-                        "The property %s is not supported here; expected %s."
-                                .formatted(key, String.join(", ", known)));
+                        "The property %s is not supported. %s can have %s."
+                                .formatted(key, what, String.join(", ", known)));
             }
             if (!seen.add(name.toLowerCase(Locale.ROOT))) {
                 throw invalid("The property " + key + " is given twice.");

@@ -53,7 +53,7 @@ final class Applications {
                                 BatchGetApplicationsResponse.builder()
                                         .applicationsInfo(
                                                 DeployRequests.batch(request.applicationNames())
-                                                        .flatMap(
+                                                        .<Resource<ApplicationInfo>>flatMap(
                                                                 name ->
                                                                         Stream.ofNullable(
                                                                                 APPLICATIONS

@@ -95,7 +95,7 @@ final class DeploymentGroups {
                             return BatchGetDeploymentGroupsResponse.builder()
                                     .deploymentGroupsInfo(
                                             DeployRequests.batch(request.deploymentGroupNames())
-                                                    .flatMap(
+                                                    .<Resource<GroupRow>>flatMap(
                                                             name ->
                                                                     Stream.ofNullable(
                                                                             find(

@@ -5,6 +5,7 @@ import static io.gantry.control.services.codedeploy.core.DeployState.DEPLOYMENTS
 
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.codedeploy.core.DeployCommands;
 import io.gantry.control.services.codedeploy.core.DeployState;
 import io.gantry.control.services.codedeploy.core.DeploymentRow;
@@ -54,7 +55,7 @@ final class Deployments {
                                 BatchGetDeploymentsResponse.builder()
                                         .deploymentsInfo(
                                                 DeployRequests.batch(request.deploymentIds())
-                                                        .flatMap(
+                                                        .<Resource<DeploymentRow>>flatMap(
                                                                 id ->
                                                                         Stream.ofNullable(
                                                                                 DEPLOYMENTS.find(

@@ -120,8 +120,8 @@ public final class Outcomes {
                 info,
                 new DeploymentRow.Plan(
                         plan.service(),
-                        plan.replacement(),
-                        plan.original(),
+                        /* original= */ plan.replacement(),
+                        /* replacement= */ plan.original(),
                         null,
                         DeploymentConfigs.ALL_AT_ONCE,
                         Map.of(),

@@ -52,7 +52,38 @@ final class AppSpecTest {
     }
 
     @Test
+    void allPropertiesAreRead() {
+        AppSpec spec =
+                read(
+                        YAML
+                                +
+"""
+        LoadBalancerInfo: {containerName: main, containerPort: "8080"}
+        NetworkConfiguration:
+          awsvpcConfiguration: {subnets: [a, b], securityGroups: [g], assignPublicIp: enabled}
+        CapacityProviderStrategy: [{Base: 1, CapacityProvider: FARGATE_SPOT, Weight: 2}]
+hooks:
+  - beforeAllowTraffic: check
+""");
+        assertThat(spec.container())
+                .hasToString("LoadBalancer(ContainerName=main, ContainerPort=8080)");
+        assertThat(spec.network().awsvpcConfiguration())
+                .hasToString(
+                        "AwsVpcConfiguration(Subnets=[a, b], SecurityGroups=[g], AssignPublicIp=ENABLED)");
+        assertThat(spec.capacity().getFirst())
+                .hasToString(
+                        "CapacityProviderStrategyItem(CapacityProvider=FARGATE_SPOT, Weight=2, Base=1)");
+        assertThat(spec.hooks()).isEqualTo(Map.of("BeforeAllowTraffic", "check"));
+    }
+
+    @Test
     void nothingIsIgnored() {
+        assertRejected(YAML + "Hooks: [{Install: f}]", "Install is not supported");
+        assertRejected(YAML + "Hooks: [{AfterInstall: f}, {AfterInstall: g}]", "twice");
+        assertRejected(
+                YAML + "        LoadBalancerInfo: {ContainerName: a, ContainerPort: x}",
+                "whole number");
+        assertRejected(YAML + "#".repeat(65_536), "longer");
         assertRejected(YAML + "Hooks:\n  BeforeInstall: f\n", "Hooks");
         assertRejected(YAML + "Hook:\n  - BeforeInstall: f\n", "Hook ");
         assertRejected(YAML + "      PlatformVersion: LATEST\n", "PlatformVersion");

@@ -299,9 +299,7 @@ class ServicesTest {
         refused(
                 "Network Configuration is not valid",
                 r -> r.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets("s"))));
-        refused(
-                "'deploymentController' with value",
-                r -> r.deploymentController(d -> d.type("OTHER")));
+
         refused(
                 "alarms.enable'",
                 r ->

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 
@@ -125,6 +127,49 @@ class TrafficShiftTest extends BalancedFixture {
         beginCanary();
         redeploy();
         assertThat(watch(300)).containsExactly(List.of(100, 0), List.of(90, 10), List.of(0, 100));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, false", "10, true", "60, false", "60, true"})
+    void aRollingDeploymentAfterAnAbortedCanaryKeepsTrafficOnHealthyTasks(
+            int percent, boolean rollback) {
+        serveWith(
+                d ->
+                        d.strategy("CANARY")
+                                .canaryConfiguration(
+                                        c ->
+                                                c.canaryPercent((double) percent)
+                                                        .canaryBakeTimeInMinutes(2)));
+        redeploy();
+        assertThat(watch(20)).endsWith(List.of(100 - percent, percent));
+        stop("ABORT");
+        ecs.updateService(
+                r ->
+                        r.cluster("demo")
+                                .service("web")
+                                .forceNewDeployment(true)
+                                .deploymentConfiguration(
+                                        d -> d.strategy("ROLLING").bakeTimeInMinutes(5)));
+        for (int second = 0; second < 450; second++) {
+            if (rollback && second == 150) {
+                stop("ROLLBACK");
+            }
+            String serving = weights(PRODUCTION).getFirst() > 0 ? BLUE : GREEN;
+            assertThat(weights(PRODUCTION)).containsExactlyInAnyOrder(0, 100);
+            assertThat(targets(HEALTHY))
+                    .as("second %d", second)
+                    .anyMatch(target -> target.groupArn().equals(serving));
+            pass(1);
+            report(INITIAL, true);
+        }
+        String group = rollback || percent < 50 ? BLUE : GREEN;
+        assertThat(targets()).extracting(TargetRow::groupArn).containsExactly(group, group);
+    }
+
+    private void stop(String type) {
+        String deployment = service().currentServiceDeployment();
+        ecs.stopServiceDeployment(r -> r.serviceDeploymentArn(deployment).stopType(type));
+        pass(1);
     }
 
     @Test

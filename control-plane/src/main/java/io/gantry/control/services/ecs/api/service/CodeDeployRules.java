@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.api.service;
 
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.Members;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectSpec;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ final class CodeDeployRules {
         }
         if (spec.schedulingStrategy() == SchedulingStrategy.DAEMON) {
             throw unsupported("the DAEMON scheduling strategy");
+        }
+        if (ServiceConnectSpec.of(spec) != null) {
+            throw unsupported("Service Connect");
         }
         ExternalRules.refuseOfEcs(spec.deploymentConfiguration());
         if (spec.loadBalancers().size() != 1

@@ -1,0 +1,250 @@
+package io.gantry.control.services.ecs.api;
+
+import static io.gantry.control.services.ecs.api.BalancerRows.GREEN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.control.TestNode;
+import io.gantry.control.services.elb.core.TargetRow;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.codedeploy.CodeDeployClient;
+import software.amazon.awssdk.services.codedeploy.model.RevisionLocation;
+import software.amazon.awssdk.services.codedeploy.model.Tag;
+import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
+
+@SuppressWarnings("unchecked") // Builders of the SDK take several lambdas as an array.
+class CodeDeployResourcesTest extends CodeDeployFixture {
+    private static final String ARN = "arn:aws:codedeploy:us-east-1:123456789012:";
+
+    private void update(Consumer<UpdateServiceRequest.Builder> change) {
+        ecs.updateService(r -> change.accept(r.cluster("demo").service("web")));
+    }
+
+    @Test
+    void updateServiceRejectsWhatNeedsADeployment() {
+        String invalid = "InvalidParameter";
+        assertRejected(
+                invalid,
+                "Unable to update task definition on services with a CODE_DEPLOY",
+                () -> update(r -> r.taskDefinition("web:2")));
+        assertRejected(
+                invalid,
+                "Cannot force a new deployment",
+                () -> update(r -> r.forceNewDeployment(true)));
+        assertRejected(
+                invalid, "network parameters", () -> update(r -> r.networkConfiguration(in(B))));
+        assertRejected(
+                invalid, "load balancers", () -> update(r -> r.loadBalancers(balancer(GREEN))));
+        assertRejected(
+                invalid,
+                "circuit breaker",
+                () ->
+                        update(
+                                r ->
+                                        r.deploymentConfiguration(
+                                                d ->
+                                                        d.deploymentCircuitBreaker(
+                                                                b ->
+                                                                        b.enable(true)
+                                                                                .rollback(true)))));
+        assertRejected(
+                invalid,
+                "managed by AWS CodeDeploy",
+                () ->
+                        ecs.createTaskSet(
+                                r ->
+                                        r.cluster("demo")
+                                                .service("web")
+                                                .taskDefinition("web")
+                                                .networkConfiguration(in(A))));
+        assertRejected(
+                invalid,
+                "exactly one load balancer",
+                () ->
+                        create(
+                                r ->
+                                        r.serviceName("bare")
+                                                .loadBalancers(List.of())
+                                                .deploymentController(c -> c.type("CODE_DEPLOY"))));
+
+        update(r -> r.taskDefinition("web:1").desiredCount(3));
+        pass(2);
+        assertThat(service().deploymentController().typeAsString()).isEqualTo("CODE_DEPLOY");
+        assertThat(service().taskSets().getFirst().runningCount()).isEqualTo(3);
+    }
+
+    @Test
+    void theControllerCanBeChangedBothWays() {
+        update(r -> r.deploymentController(c -> c.type("ECS")));
+        pass(1);
+        report(TargetRow.Health.INITIAL, true);
+        pass(70);
+        assertRejected("InvalidECSService", "CODE_DEPLOY", () -> start(APPSPEC));
+        update(r -> r.deploymentController(c -> c.type("CODE_DEPLOY")));
+        start(APPSPEC);
+        assertThat(watch(15)).containsExactly(0, 100);
+    }
+
+    @Test
+    void invalidResourcesAreRejected() {
+        assertRejected(
+                "InvalidComputePlatform",
+                "ECS",
+                () -> deploy.createApplication(r -> r.applicationName("a")));
+        assertRejected(
+                "ApplicationAlreadyExists",
+                "shop",
+                () ->
+                        deploy.createApplication(
+                                r -> r.applicationName("shop").computePlatform("ECS")));
+        assertRejected(
+                "ApplicationDoesNotExist",
+                "CODE_DEPLOY",
+                () -> deploy.getApplication(r -> r.applicationName("AppECS-demo-web")));
+        assertRejected("DeploymentGroupAlreadyExists", "live", () -> createGroup(_ -> {}));
+        assertRejected(
+                "ECSServiceMappingLimitExceeded",
+                "demo/web",
+                () -> createGroup(r -> r.deploymentGroupName("other")));
+        assertRejected(
+                "InvalidECSService",
+                "none",
+                () ->
+                        updateGroup(
+                                r ->
+                                        r.ecsServices(
+                                                s -> s.clusterName("demo").serviceName("none"))));
+        assertRejected(
+                "DeploymentConfigDoesNotExist",
+                "x",
+                () -> updateGroup(r -> r.deploymentConfigName("x")));
+        assertRejected(
+                "InvalidDeploymentStyle",
+                "BLUE_GREEN",
+                () -> updateGroup(r -> r.deploymentStyle(s -> s.deploymentType("IN_PLACE"))));
+        assertRejected(
+                "InvalidTargetGroupPair",
+                "red",
+                () ->
+                        updateGroup(
+                                r ->
+                                        r.loadBalancerInfo(
+                                                l ->
+                                                        l.targetGroupPairInfoList(
+                                                                p ->
+                                                                        p.targetGroups(
+                                                                                g ->
+                                                                                        g.name(
+                                                                                                "red"))))));
+        assertRejected(
+                "InvalidTrafficRoutingConfiguration",
+                "1 to 99",
+                () ->
+                        deploy.createDeploymentConfig(
+                                r ->
+                                        r.deploymentConfigName("c")
+                                                .computePlatform("ECS")
+                                                .trafficRoutingConfig(
+                                                        t ->
+                                                                t.type("TimeBasedLinear")
+                                                                        .timeBasedLinear(
+                                                                                l ->
+                                                                                        l.linearPercentage(
+                                                                                                        0)
+                                                                                                .linearInterval(
+                                                                                                        1)))));
+        assertRejected(
+                "InvalidRevision", "container port 81", () -> start(APPSPEC.replace("80", "81")));
+        assertRejected(
+                "InvalidRevision",
+                "<TASK_DEFINITION>",
+                () -> start(APPSPEC.replace("web:2", "<TASK_DEFINITION>")));
+        assertRejected(
+                "InvalidRevision",
+                "unknown",
+                () -> start(APPSPEC + "Hooks: [{AfterInstall: unknown}]"));
+        assertThat(deploy.listDeployments().deployments()).isEmpty();
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // Revisions of the type String.
+    void aRegisteredRevisionIsDeployedByItsHash() {
+        String content =
+                APPSPEC
+                        + "        NetworkConfiguration: {AwsvpcConfiguration: {Subnets: ["
+                        + B
+                        + "]}}\n";
+        deploy.registerApplicationRevision(
+                r ->
+                        r.applicationName("shop")
+                                .revision(
+                                        v ->
+                                                v.revisionType("String")
+                                                        .string(s -> s.content(content))));
+        RevisionLocation listed =
+                deploy.listApplicationRevisions(r -> r.applicationName("shop"))
+                        .revisions()
+                        .getFirst();
+        assertThat(listed.string().content()).isNull();
+        assertThat(info(start(listed)).revision()).isEqualTo(listed);
+        assertThat(
+                        service()
+                                .taskSets()
+                                .getFirst()
+                                .networkConfiguration()
+                                .awsvpcConfiguration()
+                                .subnets())
+                .containsExactly(B);
+        assertThat(
+                        deploy.getApplicationRevision(
+                                        r -> r.applicationName("shop").revision(listed))
+                                .revision()
+                                .string()
+                                .content())
+                .isEqualTo(content);
+    }
+
+    @Test
+    void resourcesSurviveRenamesAndSnapshotsAndAreDeletedTogether() throws Exception {
+        String id = start(APPSPEC);
+        deploy.tagResource(
+                r ->
+                        r.resourceArn(ARN + "deploymentgroup:shop/live")
+                                .tags(t -> t.key("team").value("a"), t -> t.key("old")));
+        deploy.untagResource(r -> r.resourceArn(ARN + "deploymentgroup:shop/live").tagKeys("old"));
+        updateGroup(
+                r ->
+                        r.newDeploymentGroupName("main")
+                                .alarmConfiguration(
+                                        a -> a.enabled(true).alarms(m -> m.name("errors"))));
+        deploy.updateApplication(r -> r.applicationName("shop").newApplicationName("store"));
+
+        var restored =
+                new TestNode(office.log.state()).restored().client(CodeDeployClient.builder());
+        assertThat(
+                        restored.listTagsForResource(
+                                        r -> r.resourceArn(ARN + "deploymentgroup:store/main"))
+                                .tags())
+                .extracting(Tag::key)
+                .containsExactly("team");
+        assertThat(
+                        restored.batchGetDeployments(r -> r.deploymentIds(id, "d-NONE"))
+                                .deploymentsInfo())
+                .containsExactly(info(id));
+        assertThat(info(id).applicationName()).isEqualTo("store");
+        assertThat(
+                        restored.batchGetDeploymentGroups(
+                                        r ->
+                                                r.applicationName("store")
+                                                        .deploymentGroupNames("main"))
+                                .deploymentGroupsInfo()
+                                .getFirst()
+                                .alarmConfiguration()
+                                .alarms())
+                .hasSize(1);
+        restored.deleteApplication(r -> r.applicationName("store"));
+        assertThat(restored.listApplications().applications()).isEmpty();
+        assertThat(restored.listDeployments().deployments()).isEmpty();
+    }
+}
