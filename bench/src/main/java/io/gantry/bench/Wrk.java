@@ -51,6 +51,10 @@ final class Wrk {
         if (figures[4] > 0) {
             throw new IOException("requests failed:\n" + output);
         }
+        if (figures[0] == 0) {
+            throw new Unprepared(
+                    "No request to " + url + " was answered in time. Raise --seconds.");
+        }
         return new Measured(
                 figures[0], figures[0] * 1e6 / figures[1], figures[2] / 1e3, figures[3] / 1e3);
     }

@@ -3,14 +3,22 @@ package io.gantry.control.services.elb;
 import static io.gantry.control.services.elb.ElbFixture.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.AccessLogs;
+import io.gantry.common.traffic.BalancerNode;
 import io.gantry.control.TestNode;
+import io.gantry.control.admin.WorkerKeyCalls;
+import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.elb.core.BalancerConfigs;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.cloudwatchlogs.model.Delivery;
+import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent;
+import software.amazon.awssdk.services.ecs.EcsClient;
 
 final class AccessLogDeliveryTest {
     private final ElbFixture fixture = new ElbFixture();
@@ -111,5 +119,64 @@ final class AccessLogDeliveryTest {
                                                         balancer.replace(
                                                                 TestNode.ACCOUNT,
                                                                 "210987654321"))));
+    }
+
+    @Test
+    void aWorkerWritesOnlyTheLogsOfBalancersThatItHosts() {
+        TestNode node = fixture.node;
+        node.client(EcsClient.builder()).createCluster(r -> r.clusterName("default"));
+        CloudWatchLogsClient host =
+                worker(
+                        "host",
+                        Map.of(
+                                VpcNetwork.TUNNEL_ATTRIBUTE,
+                                "192.0.2.1:8703",
+                                BalancerNode.RANGE_ATTRIBUTE,
+                                "192.0.2.224/28"));
+        CloudWatchLogsClient other = worker("other", Map.of());
+        node.time.advance(Duration.ofSeconds(1));
+        String hosted = fixture.balancer("shop", "application");
+        node.time.advance(Duration.ofSeconds(1));
+        logs.createLogGroup(r -> r.logGroupName("g"));
+        logs.createLogGroup(r -> r.logGroupName("private"));
+        source("web", hosted);
+        deliver(destination("d", "g", null));
+
+        String stream = hosted.replaceFirst(".*:loadbalancer/", "") + "/1";
+        host.createLogStream(r -> r.logGroupName("g").logStreamName(stream));
+        var event =
+                InputLogEvent.builder().timestamp(node.time.nowMillis()).message("line").build();
+        host.putLogEvents(r -> r.logGroupName("g").logStreamName(stream).logEvents(event));
+        assertThat(logs.getLogEvents(r -> r.logGroupName("g").logStreamName(stream)).events())
+                .hasSize(1);
+        String denied = "AccessDeniedException";
+        assertRejected(
+                denied,
+                "logs:PutLogEvents",
+                () ->
+                        other.putLogEvents(
+                                r -> r.logGroupName("g").logStreamName(stream).logEvents(event)));
+        assertRejected(
+                denied,
+                "logs:CreateLogStream",
+                () -> host.createLogStream(r -> r.logGroupName("private").logStreamName(stream)));
+        assertRejected(
+                denied,
+                "logs:CreateLogStream",
+                () -> host.createLogStream(r -> r.logGroupName("g").logStreamName("app/web/1")));
+    }
+
+    private CloudWatchLogsClient worker(String name, Map<String, String> attributes) {
+        TestNode node = fixture.node;
+        var key =
+                new WorkerKeyCalls(node.log, node.log, node.context.random())
+                        .create(
+                                new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
+                                "default",
+                                name);
+        var credentials = AwsBasicCredentials.create(key.id(), key.secret());
+        fixture.connectWorker(
+                node.client(EcsClient.builder(), TestNode.REGION, credentials), attributes);
+        return node.client(CloudWatchLogsClient.builder(), TestNode.REGION, credentials);
     }
 }

@@ -3,12 +3,20 @@ package io.gantry.control.services.elb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.TestNode;
+import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
+import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.Attribute;
+import software.amazon.awssdk.services.ecs.model.Resource;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Action;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateTargetGroupRequest;
@@ -99,5 +107,35 @@ public final class ElbFixture {
                 .rules()
                 .getFirst()
                 .ruleArn();
+    }
+
+    /** Registers a container instance in the default cluster, and marks it connected. */
+    public WorkerId connectWorker(EcsClient ecs, Map<String, String> attributes) {
+        var resources =
+                Stream.of("CPU", "MEMORY")
+                        .map(
+                                name ->
+                                        Resource.builder()
+                                                .name(name)
+                                                .type("INTEGER")
+                                                .integerValue(1024)
+                                                .build())
+                        .toList();
+        var all =
+                attributes.entrySet().stream()
+                        .map(
+                                each ->
+                                        Attribute.builder()
+                                                .name(each.getKey())
+                                                .value(each.getValue())
+                                                .build())
+                        .toList();
+        String arn =
+                ecs.registerContainerInstance(r -> r.totalResources(resources).attributes(all))
+                        .containerInstance()
+                        .containerInstanceArn();
+        WorkerId worker = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
+        node.submit(new ConnectWorker(worker, "n1", new Worker.AgentVersion(null, null, null)));
+        return worker;
     }
 }

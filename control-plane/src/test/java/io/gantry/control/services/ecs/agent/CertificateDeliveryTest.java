@@ -12,19 +12,14 @@ import io.gantry.control.aws.crypto.EncryptionKey;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.TlsMode;
-import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
-import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.elb.ElbFixture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.acm.AcmClient;
 import software.amazon.awssdk.services.ecs.EcsClient;
-import software.amazon.awssdk.services.ecs.model.Attribute;
-import software.amazon.awssdk.services.ecs.model.Resource;
 
 /** A session on a node that has not copied the encryption key yet. */
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
@@ -55,7 +50,18 @@ final class CertificateDeliveryTest implements Outbound, Keyring.Store {
                         false,
                         keyring);
         sessions.start();
-        WorkerId worker = connectedWorker();
+        EcsClient ecs = node.client(EcsClient.builder());
+        ecs.createCluster(r -> r.clusterName("default"));
+        WorkerId worker =
+                fixture.connectWorker(
+                        ecs,
+                        Map.of(
+                                VpcNetwork.MODE_ATTRIBUTE,
+                                "enforced",
+                                VpcNetwork.TUNNEL_ATTRIBUTE,
+                                "192.0.2.1:8703",
+                                BalancerNode.RANGE_ATTRIBUTE,
+                                "192.0.2.224/28"));
         sessions.open(worker, node.log.ecs().workers().get(worker).session(), this);
         node.time.advance(Duration.ofSeconds(2));
         node.tls.update(CertificateAuthority.generate(node.time.now()), TlsMode.OFF);
@@ -86,46 +92,6 @@ final class CertificateDeliveryTest implements Outbound, Keyring.Store {
 
     private List<BalancerConfig.Certificate> certificates() {
         return sent.getFirst().config().listeners().getFirst().certificates();
-    }
-
-    private WorkerId connectedWorker() {
-        EcsClient ecs = node.client(EcsClient.builder());
-        ecs.createCluster(r -> r.clusterName("default"));
-        var resources =
-                Stream.of("CPU", "MEMORY")
-                        .map(
-                                name ->
-                                        Resource.builder()
-                                                .name(name)
-                                                .type("INTEGER")
-                                                .integerValue(1024)
-                                                .build())
-                        .toList();
-        var attributes =
-                Map.of(
-                                VpcNetwork.MODE_ATTRIBUTE,
-                                "enforced",
-                                VpcNetwork.TUNNEL_ATTRIBUTE,
-                                "192.0.2.1:8703",
-                                BalancerNode.RANGE_ATTRIBUTE,
-                                "192.0.2.224/28")
-                        .entrySet()
-                        .stream()
-                        .map(
-                                each ->
-                                        Attribute.builder()
-                                                .name(each.getKey())
-                                                .value(each.getValue())
-                                                .build())
-                        .toList();
-        String arn =
-                ecs.registerContainerInstance(
-                                r -> r.totalResources(resources).attributes(attributes))
-                        .containerInstance()
-                        .containerInstanceArn();
-        WorkerId worker = WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
-        node.submit(new ConnectWorker(worker, "n1", new Worker.AgentVersion(null, null, null)));
-        return worker;
     }
 
     @Override
