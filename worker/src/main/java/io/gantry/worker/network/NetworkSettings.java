@@ -60,11 +60,12 @@ public record NetworkSettings(
 
     /** Returns a valid range, or throws an {@link IllegalArgumentException} that says why not. */
     public static String balancerRange(String text) {
-        if (Cidr.parse(range(text)).length() < 24) {
+        int length = Cidr.parse(text).length();
+        if (length < 24 || length > 30) {
             throw new IllegalArgumentException(
                     "expected a network from /24 to /30, not '" + text + "'");
         }
-        return text;
+        return range(text);
     }
 
     private static String range(String text) {
