@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.control.TestNode;
 import io.gantry.control.services.elb.core.TargetRow;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.codedeploy.CodeDeployClient;
+import software.amazon.awssdk.services.codedeploy.model.DeploymentStatus;
 import software.amazon.awssdk.services.codedeploy.model.RevisionLocation;
 import software.amazon.awssdk.services.codedeploy.model.Tag;
 import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
@@ -84,6 +88,47 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
         update(r -> r.deploymentController(c -> c.type("CODE_DEPLOY")));
         start(APPSPEC);
         assertThat(watch(15)).containsExactly(0, 100);
+    }
+
+    /** It computes its timeout from the two waits, and sends the AppSpec as JSON with its hash. */
+    @Test
+    void theCallsOfTheGitHubActionWork() throws Exception {
+        var waits = group().blueGreenDeploymentConfiguration();
+        assertThat(waits.deploymentReadyOption().waitTimeInMinutes()).isZero();
+        assertThat(waits.terminateBlueInstancesOnDeploymentSuccess().terminationWaitTimeInMinutes())
+                .isZero();
+        String json =
+"""
+{"version":0,"Resources":[{"TargetService":{"Type":"AWS::ECS::Service","Properties":{
+"TaskDefinition":"arn:aws:ecs:us-east-1:123456789012:task-definition/web:2",
+"LoadBalancerInfo":{"ContainerName":"main","ContainerPort":80}}}}]}""";
+        String hash =
+                HexFormat.of()
+                        .formatHex(
+                                MessageDigest.getInstance("SHA-256")
+                                        .digest(json.getBytes(StandardCharsets.UTF_8)));
+        String id =
+                deploy.createDeployment(
+                                r ->
+                                        r.applicationName("shop")
+                                                .deploymentGroupName("live")
+                                                .description("Fix the cart")
+                                                .deploymentConfigName(
+                                                        "CodeDeployDefault.ECSAllAtOnce")
+                                                .revision(
+                                                        v ->
+                                                                v.revisionType("AppSpecContent")
+                                                                        .appSpecContent(
+                                                                                a ->
+                                                                                        a.content(
+                                                                                                        json)
+                                                                                                .sha256(
+                                                                                                        hash))))
+                        .deploymentId();
+        watch(15);
+        assertThat(info(id).status()).isEqualTo(DeploymentStatus.SUCCEEDED);
+        assertThat(info(id).description()).isEqualTo("Fix the cart");
+        assertThat(service().taskDefinition()).endsWith("web:2");
     }
 
     @Test
