@@ -36,6 +36,7 @@
         <awssdk.version>2.57.8</awssdk.version>
         <awssdk.codedeploy.version>2.40.2</awssdk.codedeploy.version>
         <awssdk.servicediscovery.version>2.50.2</awssdk.servicediscovery.version>
+        <awssdk.applicationautoscaling.version>2.49.3</awssdk.applicationautoscaling.version>
         <awssdk.http.version>2.57.8</awssdk.http.version>
         <commons-compress.version>1.28.0</commons-compress.version>
         <commons-io.version>2.21.0</commons-io.version>
@@ -209,6 +210,44 @@
                 <groupId>software.amazon.awssdk</groupId>
                 <artifactId>acm</artifactId>
                 <version>${awssdk.version}</version>
+                <exclusions>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>netty-nio-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache5-client</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>software.amazon.awssdk</groupId>
+                <artifactId>autoscaling</artifactId>
+                <version>${awssdk.version}</version>
+                <exclusions>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>netty-nio-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache5-client</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>software.amazon.awssdk</groupId>
+                <artifactId>applicationautoscaling</artifactId>
+                <version>${awssdk.applicationautoscaling.version}</version>
                 <exclusions>
                     <exclusion>
                         <groupId>software.amazon.awssdk</groupId>

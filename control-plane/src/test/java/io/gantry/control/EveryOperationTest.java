@@ -26,6 +26,8 @@ import software.amazon.awssdk.core.protocol.MarshallLocation;
 import software.amazon.awssdk.core.protocol.MarshallingType;
 import software.amazon.awssdk.core.traits.ListTrait;
 import software.amazon.awssdk.services.acm.AcmClient;
+import software.amazon.awssdk.services.applicationautoscaling.ApplicationAutoScalingClient;
+import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.codedeploy.CodeDeployClient;
@@ -70,6 +72,10 @@ class EveryOperationTest {
                 Map.entry("events", node.client(EventBridgeClient.builder(), region, key)),
                 Map.entry("sns", node.client(SnsClient.builder(), region, key)),
                 Map.entry("scheduler", node.client(SchedulerClient.builder(), region, key)),
+                Map.entry(
+                        "application-autoscaling",
+                        node.client(ApplicationAutoScalingClient.builder(), region, key)),
+                Map.entry("autoscaling", node.client(AutoScalingClient.builder(), region, key)),
                 Map.entry("acm", node.client(AcmClient.builder(), region, key)),
                 Map.entry(
                         "elasticloadbalancing",
