@@ -27,7 +27,13 @@ public final class NodeCalls {
 
     private record Binding(Dispatcher dispatcher, Executor executor, Webhooks webhooks) {}
 
+    private final ServiceEvents events = new ServiceEvents();
     private volatile @Nullable Binding binding;
+
+    /** Where services publish their events. */
+    public ServiceEvents events() {
+        return events;
+    }
 
     /**
      * Connects this to the node's operations, which are created later. Until then all calls fail
