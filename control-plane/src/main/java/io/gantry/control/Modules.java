@@ -15,6 +15,8 @@ import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.acm.AcmModule;
 import io.gantry.control.services.acm.core.AcmState;
+import io.gantry.control.services.cloudwatch.CloudWatchModule;
+import io.gantry.control.services.cloudwatch.core.CloudWatchState;
 import io.gantry.control.services.codedeploy.CodeDeployModule;
 import io.gantry.control.services.codedeploy.core.DeployState;
 import io.gantry.control.services.ec2.Ec2Module;
@@ -67,6 +69,7 @@ public final class Modules implements Schema.Source {
         DeployState.declare(schema);
         CloudMapState.declare(schema);
         Route53State.declare(schema);
+        CloudWatchState.declare(schema);
         JoinGrant.declare(schema);
     }
 
@@ -89,6 +92,7 @@ public final class Modules implements Schema.Source {
                 new AcmModule(node, tls),
                 new Route53Module(node, ZoneUpdates.SOURCES),
                 new CloudMapModule(node),
+                new CloudWatchModule(node),
                 new SsmModule(node),
                 new IamModule(node),
                 new SecretsManagerModule(node),

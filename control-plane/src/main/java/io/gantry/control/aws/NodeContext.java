@@ -5,6 +5,7 @@ import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.common.time.Waiting;
 import io.gantry.control.aws.crypto.Keyring;
+import io.gantry.control.aws.metric.NodeMetrics;
 import io.gantry.control.kernel.blob.BlobStore;
 import io.gantry.control.kernel.blob.MemoryBlobStore;
 import io.gantry.control.kernel.live.LiveStore;
@@ -31,8 +32,9 @@ public record NodeContext(
         Waiting waiting,
         Storage storage,
         Keyring keyring,
-        NodeCalls calls) {
-    /** A node whose calls are bound later, or never. */
+        NodeCalls calls,
+        NodeMetrics metrics) {
+    /** A node whose calls and metrics are bound later, or never. */
     public NodeContext(
             String node,
             CommandLog commands,
@@ -57,7 +59,8 @@ public record NodeContext(
                 waiting,
                 storage,
                 keyring,
-                new NodeCalls());
+                new NodeCalls(),
+                new NodeMetrics());
     }
 
     /**

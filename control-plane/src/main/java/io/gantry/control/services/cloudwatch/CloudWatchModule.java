@@ -1,0 +1,40 @@
+package io.gantry.control.services.cloudwatch;
+
+import io.gantry.common.wire.Api;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.kernel.leader.Controller;
+import java.util.List;
+
+/** Serves CloudWatch. */
+public final class CloudWatchModule implements ServiceModule {
+    private final NodeContext node;
+
+    public CloudWatchModule(NodeContext node) {
+        this.node = node;
+    }
+
+    @Override
+    public List<Api> apis() {
+        Api api =
+                Api.any(
+                        "monitoring",
+                        "GraniteServiceVersion20100801",
+                        "2010-08-01",
+                        "http://monitoring.amazonaws.com/doc/2010-08-01/");
+        var operations = new Operations(node, api);
+        return List.of(operations.api());
+    }
+
+    @Override
+    public Permissions permissions() {
+        return new Permissions();
+    }
+
+    @Override
+    public List<Controller> controllers() {
+        return List.of();
+    }
+}

@@ -1,0 +1,10 @@
+package io.gantry.control.services.cloudwatch.core;
+
+import io.gantry.control.kernel.state.Schema;
+
+/** Declares the state of CloudWatch. */
+public final class CloudWatchState {
+    private CloudWatchState() {}
+
+    public static void declare(Schema.Builder schema) {}
+}
