@@ -82,23 +82,12 @@ resource "aws_route53_record" "weighted" {
   }
 }
 
-resource "aws_acm_certificate" "main" {
-  domain_name       = "shop.example.test"
-  validation_method = "DNS"
-}
-
+# As for the DNS validation of a certificate. ACM issues none without TLS.
 resource "aws_route53_record" "validation" {
-  for_each = { for option in aws_acm_certificate.main.domain_validation_options : option.domain_name => option }
-
   zone_id         = aws_route53_zone.public.zone_id
-  name            = each.value.resource_record_name
-  type            = each.value.resource_record_type
-  records         = [each.value.resource_record_value]
+  name            = "_0a1b.shop.example.test."
+  type            = "CNAME"
+  records         = ["_0a1b.acm-validations.invalid."]
   ttl             = 60
   allow_overwrite = true
-}
-
-resource "aws_acm_certificate_validation" "main" {
-  certificate_arn         = aws_acm_certificate.main.arn
-  validation_record_fqdns = [for record in aws_route53_record.validation : record.fqdn]
 }
