@@ -180,12 +180,13 @@ final class ApiClient {
     }
 
     private byte[] askAny(Protocol protocol, String path, String operation, byte[] body) {
-        byte[] reply =
-                Patience.await(
+// As in the SDKs: a write whose reply was lost takes effect once.
+String invocation = UUID.randomUUID().toString();
+ byte[] reply = Patience.await(
                         LIMIT,
                         () -> {
                             for (URI node : nodes) {
-                                byte[] answer = ask(protocol, node.resolve(path), operation, body);
+                                byte[] answer = ask(protocol, node.resolve(path), operation, body, invocation);
                                 if (answer != null) {
                                     return answer;
                                 }
@@ -200,8 +201,7 @@ final class ApiClient {
         return reply;
     }
 
-    private byte @Nullable [] ask(Protocol protocol, URI uri, String operation, byte[] body) {
-        HttpRequest request = signed(protocol, uri, operation, body, credentials, region, LIMIT);
+    private byte @Nullable [] ask(Protocol protocol, URI uri, String operation, byte[] body, String invocation) { HttpRequest request = HttpRequest.newBuilder(signed(protocol, uri, operation, body, credentials, region, LIMIT), (_, _) -> true).header("amz-sdk-invocation-id", invocation).build();
         HttpResponse<byte[]> response = send(request, BodyHandlers.ofByteArray());
         if (response == null) {
             return null;
