@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.EcsRequest;
@@ -180,13 +181,20 @@ final class ApiClient {
     }
 
     private byte[] askAny(Protocol protocol, String path, String operation, byte[] body) {
-// As in the SDKs: a write whose reply was lost takes effect once.
-String invocation = UUID.randomUUID().toString();
- byte[] reply = Patience.await(
+        // As in the SDKs: a write whose reply was lost takes effect once.
+        String invocation = UUID.randomUUID().toString();
+        byte[] reply =
+                Patience.await(
                         LIMIT,
                         () -> {
                             for (URI node : nodes) {
-                                byte[] answer = ask(protocol, node.resolve(path), operation, body, invocation);
+                                byte[] answer =
+                                        ask(
+                                                protocol,
+                                                node.resolve(path),
+                                                operation,
+                                                body,
+                                                invocation);
                                 if (answer != null) {
                                     return answer;
                                 }
@@ -201,7 +209,14 @@ String invocation = UUID.randomUUID().toString();
         return reply;
     }
 
-    private byte @Nullable [] ask(Protocol protocol, URI uri, String operation, byte[] body, String invocation) { HttpRequest request = HttpRequest.newBuilder(signed(protocol, uri, operation, body, credentials, region, LIMIT), (_, _) -> true).header("amz-sdk-invocation-id", invocation).build();
+    private byte @Nullable [] ask(
+            Protocol protocol, URI uri, String operation, byte[] body, String invocation) {
+        HttpRequest request =
+                HttpRequest.newBuilder(
+                                signed(protocol, uri, operation, body, credentials, region, LIMIT),
+                                (_, _) -> true)
+                        .header("amz-sdk-invocation-id", invocation)
+                        .build();
         HttpResponse<byte[]> response = send(request, BodyHandlers.ofByteArray());
         if (response == null) {
             return null;

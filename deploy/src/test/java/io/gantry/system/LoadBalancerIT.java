@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Action;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
 
@@ -18,6 +19,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class LoadBalancerIT extends BalancedSite {
     private static final String REGION = "eu-north-1";
+    private static final String DRAIN_REGION = "eu-south-2";
 
     @Test
     void noRequestFailsThroughDeploymentsAndKills() throws Exception {
@@ -46,6 +48,122 @@ final class LoadBalancerIT extends BalancedSite {
         Patiently.awaitTrue(
                 "the interfaces' release",
                 () -> ec2.describeNetworkInterfaces().networkInterfaces().isEmpty());
+    }
+
+    @Test
+    void noRequestFailsWhenTasksAreStoppedDrainedOrInterrupted() throws Exception {
+        LoadBalancer balancer = create(DRAIN_REGION, "ECS");
+        try (var logs = shared.client(CloudWatchLogsClient.builder(), 1, DRAIN_REGION)) {
+            deliverAccessLogs(logs, balancer);
+            awaitDeployed("one");
+            // Both tasks end up on w2, whichever had them at first.
+            gantry("drain", "w1", "--wait");
+            underLoad(
+                    "StopTask",
+                    () -> {
+                        for (String task : tasks()) {
+                            stop(task);
+                        }
+                    });
+            gantry("drain", "w1", "--undo");
+
+            underLoad("a drain", () -> replace(tasks(), () -> gantry("drain", "w2")));
+            gantry("drain", "w2", "--undo");
+            underLoad(
+                    "a spot interruption", () -> replace(tasks(), () -> gantry("interrupt", "w1")));
+            gantry("drain", "w1", "--undo");
+
+            // With a task on each worker, one leaves before it has a replacement.
+            stop(tasks().getFirst());
+            List<String> before = tasks();
+            underLoad(
+                    "a spot interruption without notice",
+                    () -> {
+                        gantry("interrupt", "w2", "--notice", "5");
+                        Patiently.awaitTrue("the interruption", () -> stopped(before) == 1);
+                    });
+
+            Patiently.awaitTrue(
+                    "access logs",
+                    () ->
+                            logs
+                                            .filterLogEventsPaginator(r -> r.logGroupName(NAME))
+                                            .events()
+                                            .stream()
+                                            .filter(
+                                                    event ->
+                                                            event.message()
+                                                                    .matches(
+                                                                            "http .* app/balanced/.* 200 200 .* \"GET http://shop:80/ HTTP/1.1\" .*"))
+                                            .count()
+                                    >= 400);
+        } finally {
+            gantry("drain", "w1", "--undo");
+            gantry("drain", "w2", "--undo");
+            ecs.deleteService(r -> r.cluster(NAME).service(NAME).force(true));
+            elb.deleteLoadBalancer(r -> r.loadBalancerArn(balancer.loadBalancerArn()));
+        }
+    }
+
+    private static void deliverAccessLogs(CloudWatchLogsClient logs, LoadBalancer balancer) {
+        logs.createLogGroup(r -> r.logGroupName(NAME));
+        String group =
+                logs.describeLogGroups(r -> r.logGroupNamePrefix(NAME))
+                        .logGroups()
+                        .getFirst()
+                        .arn();
+        logs.putDeliverySource(
+                r ->
+                        r.name(NAME)
+                                .resourceArn(balancer.loadBalancerArn())
+                                .logType("ALB_ACCESS_LOGS"));
+        String destination =
+                logs.putDeliveryDestination(
+                                r ->
+                                        r.name(NAME)
+                                                .deliveryDestinationConfiguration(
+                                                        c -> c.destinationResourceArn(group)))
+                        .deliveryDestination()
+                        .arn();
+        logs.createDelivery(r -> r.deliverySourceName(NAME).deliveryDestinationArn(destination));
+    }
+
+    /** The service's two tasks, once they are its only targets and healthy. */
+    private List<String> tasks() {
+        String group =
+                elb.describeTargetGroups(r -> r.names(NAME))
+                        .targetGroups()
+                        .getFirst()
+                        .targetGroupArn();
+        Patiently.awaitTrue(
+                "two healthy targets",
+                () ->
+                        elb
+                                .describeTargetHealth(r -> r.targetGroupArn(group))
+                                .targetHealthDescriptions()
+                                .stream()
+                                .map(target -> target.targetHealth().stateAsString())
+                                .toList()
+                                .equals(List.of("healthy", "healthy")));
+        List<String> tasks = ecs.listTasks(r -> r.cluster(NAME).serviceName(NAME)).taskArns();
+        assertThat(tasks).hasSize(2);
+        return tasks;
+    }
+
+    private long stopped(List<String> tasks) {
+        return ecs.describeTasks(r -> r.cluster(NAME).tasks(tasks)).tasks().stream()
+                .filter(task -> task.lastStatus().equals("STOPPED"))
+                .count();
+    }
+
+    private void stop(String task) throws Exception {
+        replace(List.of(task), () -> ecs.stopTask(r -> r.cluster(NAME).task(task)));
+    }
+
+    private void replace(List<String> old, Step cause) throws Exception {
+        cause.run();
+        Patiently.awaitTrue("the end of " + old, () -> stopped(old) == old.size());
+        assertThat(tasks()).doesNotContainAnyElementsOf(old);
     }
 
     private void deploy(String version) {

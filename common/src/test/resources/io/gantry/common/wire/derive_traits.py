@@ -26,6 +26,7 @@ HEADER = """\
 
 BOTOCORE_NAMES = {
     "applicationautoscaling": "application-autoscaling",
+    "cloudwatchlogs": "logs",
     "elasticloadbalancingv2": "elbv2",
     "eventbridge": "events",
 }
