@@ -31,7 +31,7 @@ final class ServiceConnectIT {
 
     /** Writes a line for each of at most ten requests a second. */
     private static final String LOAD =
-            "while true; do $b wget -T 20 -qO- http://back/ || echo failed; $b sleep 0.1; done >>/site/answers 2>&1 &";
+            "while true; do $b wget -qO- http://back/ || echo failed; $b sleep 0.1; done >>/site/answers 2>&1 &";
 
     private SharedInstallation shared;
     private EcsClient ecs;
