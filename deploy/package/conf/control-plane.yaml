@@ -98,6 +98,12 @@ data-dir: /var/lib/gantry/control-plane
 #functions:
 #  - approve=http://10.0.0.9:8080/approve
 
+# The Prometheus that answers the PromQL queries of alarms and scaling policies, and the accounts
+# besides the installation's own that may query it. The same on all nodes.
+#prometheus-url: http://10.0.0.9:9090
+#prometheus-accounts:
+#  - "111122223333"
+
 # Limits on requests, for those who test clients: off, ecs as in ECS, ecs*0.1 for a tenth of that, and
 # own figures for a class of operations, as class=burst/second. The same on all nodes.
 #throttling: [ecs, service-modify=10/1]

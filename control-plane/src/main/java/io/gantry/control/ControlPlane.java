@@ -30,6 +30,7 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.audit.AuditLog;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.gate.FaultGate;
+import io.gantry.control.aws.metric.Prometheus;
 import io.gantry.control.events.EventLog;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.http.OutboundClient;
@@ -170,6 +171,14 @@ public final class ControlPlane implements AutoCloseable {
                         Waiting.BLOCKING,
                         storage.storage(),
                         keys.keyring());
+        // The operator chose this address, so the rules for users' addresses do not apply.
+        var prometheus = closing.on(new OutboundClient(PrometheusConfig.OUTBOUND, List::of));
+        context.metrics()
+                .bind(
+                        new Prometheus(
+                                config.prometheus().url(),
+                                config.prometheus().accounts(),
+                                prometheus::post));
         closing.on(new LogMaintenance(context)).start();
         NodeLogic logic =
                 NodeLogic.start(

@@ -65,6 +65,7 @@ public record ControlPlaneConfig(
         Records records,
         StorageConfig storage,
         LimitsConfig limits,
+        PrometheusConfig prometheus,
         TlsConfig tls) {
     private static final Duration SHORTEST_RETENTION = Duration.ofHours(1);
     private static final Duration LONGEST_RETENTION = Duration.ofDays(30);
@@ -283,6 +284,7 @@ public record ControlPlaneConfig(
                 Records.from(settings),
                 StorageConfig.from(settings),
                 LimitsConfig.from(settings),
+                PrometheusConfig.from(settings, account),
                 TlsConfig.from(settings));
     }
 

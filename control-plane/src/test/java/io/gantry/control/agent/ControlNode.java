@@ -6,6 +6,7 @@ import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.ControlPlaneConfig.Auth;
 import io.gantry.control.ControlPlaneConfig.Peer;
 import io.gantry.control.LimitsConfig;
+import io.gantry.control.PrometheusConfig;
 import io.gantry.control.StorageConfig;
 import io.gantry.control.TlsConfig;
 import io.gantry.control.services.ecs.core.gate.Throttling;
@@ -111,6 +112,7 @@ final class ControlNode implements AutoCloseable {
                         ControlPlaneConfig.Records.USUAL,
                         StorageConfig.DEFAULT,
                         LimitsConfig.DEFAULT,
+                        PrometheusConfig.NONE,
                         TlsConfig.DEFAULT);
         return new ControlNode(url, ControlPlane.start(config));
     }
