@@ -32,6 +32,8 @@ import io.gantry.control.services.ecs.workerauth.WorkerAuthorization;
 import io.gantry.control.services.ecs.workerauth.WorkerPrincipals;
 import io.gantry.control.services.elb.ElbModule;
 import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.control.services.eventbridge.EventBridgeModule;
+import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.iam.IamModule;
 import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.core.IamState;
@@ -39,6 +41,8 @@ import io.gantry.control.services.logs.LogsModule;
 import io.gantry.control.services.logs.core.LogsState;
 import io.gantry.control.services.route53.Route53Module;
 import io.gantry.control.services.route53.core.Route53State;
+import io.gantry.control.services.scheduler.SchedulerModule;
+import io.gantry.control.services.scheduler.core.SchedulerState;
 import io.gantry.control.services.secretsmanager.SecretsManagerModule;
 import io.gantry.control.services.secretsmanager.core.SecretsState;
 import io.gantry.control.services.servicediscovery.CloudMapModule;
@@ -70,6 +74,8 @@ public final class Modules implements Schema.Source {
         CloudMapState.declare(schema);
         Route53State.declare(schema);
         CloudWatchState.declare(schema);
+        EventBridgeState.declare(schema);
+        SchedulerState.declare(schema);
         JoinGrant.declare(schema);
     }
 
@@ -93,6 +99,11 @@ public final class Modules implements Schema.Source {
                 new Route53Module(node, ZoneUpdates.SOURCES),
                 new CloudMapModule(node),
                 new CloudWatchModule(node),
+                new EventBridgeModule(
+                        node,
+                        ecs.settings().hooks(),
+                        new Authorizer(node.replica(), node.clock(), principals())),
+                new SchedulerModule(node, ecs.settings().hooks()),
                 new SsmModule(node),
                 new IamModule(node),
                 new SecretsManagerModule(node),

@@ -31,6 +31,7 @@ class ArchitectureTest {
         "..control.kernel.resource..",
         "..control.aws.core..",
         "..control.aws.policy..",
+        "..control.aws.schedule..",
         "..control.services.*.core.."
     };
 

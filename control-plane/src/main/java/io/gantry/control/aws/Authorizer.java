@@ -145,6 +145,19 @@ public final class Authorizer {
         }
     }
 
+    /**
+     * Authorizes a controller's call from the leader's state, without a read barrier.
+     *
+     * @throws AwsServiceException if it is denied
+     */
+    public void requireWithoutWaiting(Identity caller, Permission needed) {
+        Denial denial =
+                evaluate(replica.state(), new Caller(caller, _ -> null, "", true), List.of(needed));
+        if (denial != null) {
+            throw AwsErrors.of(403, "AccessDenied", denial.message());
+        }
+    }
+
     /** The caller's principal. One that was deleted has no rights. */
     public Principal principal(State root, Identity caller) {
         if (isRoot(caller)) {

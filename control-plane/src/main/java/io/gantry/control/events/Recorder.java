@@ -6,14 +6,11 @@ import io.gantry.control.events.Neighbours.Neighbour;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.api.EventForm;
 import io.gantry.control.services.ecs.core.event.EventDeriver;
-import io.gantry.control.services.ecs.core.event.EventId;
-import io.gantry.control.services.ecs.core.event.Happening;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,26 +112,18 @@ final class Recorder implements AutoCloseable {
     }
 
     private void add(ClusterState before, ClusterState after) {
-        var ordinal = new AtomicInteger();
-        add(before, after, ordinal);
-        after.state()
-                .regions()
-                .forEachChange(
-                        before.state().regions(),
-                        (elsewhere, _) -> add(before.in(elsewhere), after.in(elsewhere), ordinal));
+        EventDeriver.everywhere(
+                before,
+                after,
+                (state, events) -> {
+                    var form = new EventForm(state);
+                    events.forEach(
+                            (id, each) ->
+                                    next.add(
+                                            new Recorded(
+                                                    id, after.nowMillis(), form.of(id, each))));
+                });
         next.cover(after.sequence(), after.nowMillis());
-    }
-
-    /** What has happened in one region and account. */
-    private void add(ClusterState before, ClusterState after, AtomicInteger ordinal) {
-        List<Happening> happenings = EventDeriver.between(before, after);
-        if (!happenings.isEmpty()) {
-            var form = new EventForm(after);
-            for (Happening each : happenings) {
-                var id = new EventId(after.sequence(), ordinal.getAndIncrement());
-                next.add(new Recorded(id, after.nowMillis(), form.of(id, each)));
-            }
-        }
     }
 
     /** Writes what was gathered. That nothing has happened is written once in a while. */

@@ -3,6 +3,7 @@ package io.gantry.control.kernel.log;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Changes;
 import io.gantry.control.kernel.state.State;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -42,6 +43,9 @@ public interface Replica {
     /** Learns what has changed. */
     interface Listener {
         void applied(State state, Changes changes);
+
+        /** The same entry, with the state after each of its commands. Only for the root state. */
+        default void appliedEach(State before, List<State> after) {}
 
         /** Everything may have changed. */
         void restored(State state);

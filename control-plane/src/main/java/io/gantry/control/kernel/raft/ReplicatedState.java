@@ -121,6 +121,7 @@ public final class ReplicatedState {
         if (!applied.after().isEmpty()) {
             State after = applied.after().getLast();
             listeners.forEach(listener -> listener.applied(after, applied.changes()));
+            listeners.forEach(listener -> listener.appliedEach(applied.before(), applied.after()));
             witness.applied(applied.before(), applied.after());
         }
     }

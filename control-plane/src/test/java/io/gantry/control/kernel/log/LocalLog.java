@@ -56,7 +56,9 @@ public final class LocalLog implements CommandLog, Replica {
 
     private Outcome apply(Command command) {
         Outcome outcome = Transitions.apply(state, command, clock.nowMillis());
+        State before = state;
         state = outcome.state();
+        listeners.forEach(each -> each.appliedEach(before, List.of(outcome.state())));
         listeners.forEach(each -> each.applied(state, outcome.changes()));
         return outcome;
     }

@@ -18,7 +18,11 @@ import io.gantry.control.services.ecs.core.state.ServiceRevision;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what a command has made happen. Takes time for what has changed, not for what is there. */
@@ -44,6 +48,35 @@ public final class EventDeriver {
         after.services()
                 .forEachChange(before.services(), (_, service) -> happenings.service(service));
         return happenings.found;
+    }
+
+    /** Visits each account and region in which a command caused events, with their ids. */
+    public static void everywhere(
+            ClusterState before,
+            ClusterState after,
+            BiConsumer<ClusterState, Map<EventId, Happening>> visitor) {
+        var ordinal = new AtomicInteger();
+        BiConsumer<ClusterState, ClusterState> visit =
+                (from, to) -> {
+                    var events = new LinkedHashMap<EventId, Happening>();
+                    between(from, to)
+                            .forEach(
+                                    each ->
+                                            events.put(
+                                                    new EventId(
+                                                            after.sequence(),
+                                                            ordinal.getAndIncrement()),
+                                                    each));
+                    if (!events.isEmpty()) {
+                        visitor.accept(to, events);
+                    }
+                };
+        visit.accept(before, after);
+        after.state()
+                .regions()
+                .forEachChange(
+                        before.state().regions(),
+                        (region, _) -> visit.accept(before.in(region), after.in(region)));
     }
 
     private void task(TaskId id, @Nullable Task task) {

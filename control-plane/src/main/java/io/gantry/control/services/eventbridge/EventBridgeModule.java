@@ -1,0 +1,49 @@
+package io.gantry.control.services.eventbridge;
+
+import io.gantry.common.wire.Api;
+import io.gantry.control.aws.Authorizer;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.eventbridge.api.EventBridgeApi;
+import io.gantry.control.services.eventbridge.api.EventPermissions;
+import io.gantry.control.services.eventbridge.controller.EcsEventSource;
+import io.gantry.control.services.eventbridge.controller.EventRouter;
+import io.gantry.control.services.eventbridge.controller.InvocationLoop;
+import io.gantry.control.services.eventbridge.controller.RuleTimer;
+import io.gantry.control.services.eventbridge.target.TargetInvoker;
+import io.gantry.control.services.eventbridge.target.TargetValidator;
+import java.util.List;
+
+/** Serves EventBridge, and invokes the targets of both rules and schedules. */
+public final class EventBridgeModule implements ServiceModule {
+    private final NodeContext node;
+    private final TargetInvoker invoker;
+    private final EventRouter router;
+
+    /** Starts to receive the events of ECS and of other services. */
+    public EventBridgeModule(NodeContext node, HookTargets functions, Authorizer authorizer) {
+        this.node = node;
+        this.invoker = new TargetInvoker(functions, authorizer);
+        this.router = new EventRouter(node);
+        node.calls().events().bind(router::publish);
+        node.replica().addListener(new EcsEventSource(node, router));
+    }
+
+    @Override
+    public List<Api> apis() {
+        return List.of(EventBridgeApi.of(node, router, new TargetValidator(invoker.functions())));
+    }
+
+    @Override
+    public Permissions permissions() {
+        return EventPermissions.declare();
+    }
+
+    @Override
+    public List<Controller> controllers() {
+        return List.of(RuleTimer.controller(node), InvocationLoop.controller(node, invoker));
+    }
+}

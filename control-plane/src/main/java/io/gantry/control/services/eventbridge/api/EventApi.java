@@ -1,0 +1,148 @@
+package io.gantry.control.services.eventbridge.api;
+
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.ServiceEvents;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.services.eventbridge.controller.EventRouter;
+import io.gantry.control.services.eventbridge.controller.EventRouter.Routed;
+import io.gantry.control.services.eventbridge.controller.InvocationMetrics;
+import io.gantry.control.services.eventbridge.core.EventBridgeState;
+import io.gantry.control.services.eventbridge.core.Invocation;
+import io.gantry.control.services.eventbridge.core.InvocationQueue;
+import io.gantry.control.services.eventbridge.pattern.EventJson;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.eventbridge.model.PutEventsRequest;
+import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
+import software.amazon.awssdk.services.eventbridge.model.PutEventsResponse;
+import software.amazon.awssdk.services.eventbridge.model.PutEventsResultEntry;
+import software.amazon.awssdk.services.eventbridge.model.TestEventPatternRequest;
+import software.amazon.awssdk.services.eventbridge.model.TestEventPatternResponse;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Serves PutEvents and TestEventPattern. */
+record EventApi(EventRouter router) {
+    private static final int MAX_ENTRIES = 10;
+    private static final int MAX_REQUEST_BYTES = 256 << 10;
+    private static final int MAX_DETAIL_TYPE = 128;
+    private static final long MAX_INVOCATION_BYTES = 4L << 20;
+
+    void serve(Operations operations) {
+        operations
+                .writesUnhashed(PutEventsRequest.class, this::put)
+                .reads(
+                        TestEventPatternRequest.class,
+                        (_, request) -> {
+                            ObjectNode event =
+                                    EventRequests.validated(
+                                            "Parameter Event is not valid. ",
+                                            () -> EventJson.parseObject(request.event()));
+                            return TestEventPatternResponse.builder()
+                                    .result(RuleApi.pattern(request.eventPattern()).matches(event))
+                                    .build();
+                        });
+    }
+
+    private SdkPojo put(RequestContext context, PutEventsRequest request) {
+        List<PutEventsRequestEntry> entries = request.entries();
+        EventRequests.require(
+                !entries.isEmpty() && entries.size() <= MAX_ENTRIES,
+                "Entries must have 1 to " + MAX_ENTRIES + " events.");
+        EventRequests.require(
+                entries.stream()
+                                .flatMap(
+                                        entry ->
+                                                RequestMembers.texts(
+                                                        entry,
+                                                        "Source",
+                                                        "DetailType",
+                                                        "Detail",
+                                                        "Resources")
+                                                        .stream())
+                                .mapToLong(text -> text.getBytes(StandardCharsets.UTF_8).length)
+                                .sum()
+                        <= MAX_REQUEST_BYTES,
+                "Total size of the entries in the request is over the limit of 256 KiB.");
+        var results = new ArrayList<PutEventsResultEntry>();
+        for (PutEventsRequestEntry entry : entries) {
+            results.add(putEntry(context, entry, "entry" + results.size()));
+        }
+        return PutEventsResponse.builder()
+                .entries(results)
+                .failedEntryCount(
+                        (int) results.stream().filter(each -> each.errorCode() != null).count())
+                .build();
+    }
+
+    /** As in AWS, an event for a bus that does not exist is accepted and matches nothing. */
+    private PutEventsResultEntry putEntry(
+            RequestContext context, PutEventsRequestEntry entry, String part) {
+        for (String member : List.of("Source", "DetailType", "Detail")) {
+            if (RequestMembers.text(entry, member).isEmpty()) {
+                return failed(
+                        "InvalidArgument",
+                        "Parameter %s is not valid. Reason: %s is a required argument."
+                                .formatted(member, member));
+            }
+        }
+        if (entry.detailType().length() > MAX_DETAIL_TYPE) {
+            return failed(
+                    "InvalidArgument",
+                    "Parameter DetailType is not valid. Reason: it is longer than 128 characters.");
+        }
+        if (entry.source().startsWith("aws.")) {
+            return failed("NotAuthorizedForSourceException", "Not authorized for the source.");
+        }
+        ObjectNode detail;
+        try {
+            detail = EventJson.parseObject(entry.detail());
+        } catch (IllegalArgumentException e) {
+            return failed("MalformedDetail", "Detail is malformed. " + e.getMessage());
+        }
+        NodeContext node = context.node();
+        UUID id = node.ids().uuid();
+        long now = node.clock().nowMillis();
+        ObjectNode event =
+                EventJson.envelope(
+                        id,
+                        entry.time() == null ? now : entry.time().toEpochMilli(),
+                        new ServiceEvents.Event(
+                                context.region(),
+                                entry.source(),
+                                entry.detailType(),
+                                entry.resources(),
+                                () -> detail));
+        Routed routed = Routed.empty();
+        router.route(
+                EventBridgeState.patternRules(
+                        context.state(), EventRequests.busName(entry.eventBusName())),
+                event,
+                0,
+                now,
+                routed);
+        if (routed.invocations().stream().mapToLong(Invocation::bytes).sum()
+                > MAX_INVOCATION_BYTES) {
+            return failed(
+                    "LimitExceededException",
+                    "The inputs of all targets of one event may take 4 MiB.");
+        }
+        Reply reply =
+                routed.invocations().isEmpty()
+                        ? Reply.DONE
+                        : context.part(part)
+                                .commit(new InvocationQueue.Enqueue(routed.invocations()));
+        return routed.report(new InvocationMetrics(node, context.region()), reply).isEmpty()
+                ? PutEventsResultEntry.builder().eventId(id.toString()).build()
+                : failed("ThrottlingException", "The queue of a target is full.");
+    }
+
+    private static PutEventsResultEntry failed(String code, String message) {
+        return PutEventsResultEntry.builder().errorCode(code).errorMessage(message).build();
+    }
+}

@@ -1,0 +1,87 @@
+package io.gantry.control.services.eventbridge.controller;
+
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.aws.schedule.Schedule;
+import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.services.eventbridge.controller.EventRouter.Routed;
+import io.gantry.control.services.eventbridge.core.EventBridgeState;
+import io.gantry.control.services.eventbridge.core.InvocationQueue;
+import io.gantry.control.services.eventbridge.core.RuleRow;
+import io.gantry.control.services.eventbridge.pattern.EventJson;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Fires scheduled rules. One command advances the rule and adds its invocations; apply validates
+ * the rule's version, so an occurrence fires once. Occurrences that were missed fire once in all.
+ */
+public final class RuleTimer {
+    private static final int MAX_RULES_PER_STEP = 200;
+
+    private RuleTimer() {}
+
+    public static Controller controller(NodeContext node) {
+        return new RegionLoop(
+                node,
+                new RegionLoop.Job(
+                        node.loops().leader(),
+                        Duration.ofSeconds(1),
+                        state -> !EventBridgeState.SCHEDULED_RULES.isEmpty(state),
+                        false,
+                        () -> RuleTimer::run));
+    }
+
+    private static CompletableFuture<?> run(RegionLoop.Scope scope) {
+        long now = scope.node().clock().nowMillis();
+        return CompletableFuture.allOf(
+                EventBridgeState.SCHEDULED_RULES
+                        .due(scope.state(), now)
+                        .limit(MAX_RULES_PER_STEP)
+                        .map(row -> fire(scope, row, now))
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static CompletableFuture<?> fire(
+            RegionLoop.Scope scope, Resource<RuleRow> resource, long now) {
+        RuleRow row = resource.model();
+        long next =
+                Schedule.parse(row.rule().scheduleExpression(), null)
+                        .next(now, row.dueAtMillis())
+                        .orElse(0);
+        Routed routed = Routed.empty();
+        EventRouter.trigger(
+                row,
+                EventJson.scheduled(
+                        scope.node().ids().uuid(),
+                        row.dueAtMillis(),
+                        scope.region(),
+                        "aws.events",
+                        row.rule().arn()),
+                0,
+                now,
+                routed);
+        var advance =
+                new ResourceCommands.PutResource(
+                        resource.withModel(new RuleRow(row.rule(), row.targets(), next)));
+        return scope.commands()
+                .submit(
+                        Command.Atomic.of(
+                                List.of(
+                                        advance,
+                                        new InvocationQueue.Enqueue(routed.invocations()))))
+                .thenAccept(
+                        committed -> {
+                            if (!(committed.reply() instanceof Reply.Rejection)) {
+                                routed.report(
+                                        new InvocationMetrics(scope.node(), scope.region()),
+                                        committed.reply());
+                            }
+                        });
+    }
+}

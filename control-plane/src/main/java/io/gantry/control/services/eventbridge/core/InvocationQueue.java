@@ -1,0 +1,132 @@
+package io.gantry.control.services.eventbridge.core;
+
+import io.gantry.common.check.Check;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Present;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.kernel.state.Table;
+import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.kernel.state.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The invocations that have not succeeded yet. They are in the state, so they survive a failover.
+ */
+public final class InvocationQueue {
+    public static final long MAX_TARGET_BYTES = 16L << 20;
+    private static final long MAX_REGION_BYTES = 64L << 20;
+    private static final String TOTAL = "";
+
+    /** Adds invocations, except those of commands whose events were added before. */
+    public record Enqueue(List<Invocation> invocations) implements Command {}
+
+    /** The ids of the invocations for which the queue had no room. */
+    public record Enqueued(List<String> dropped) implements Reply {}
+
+    /** Ends an attempt. A time of 0 removes the invocation. */
+    public record EndAttempt(String id, long retryAtMillis) implements Command {}
+
+    /** The size of the invocations of one target, or of all. */
+    record Usage(String target, long bytes) {}
+
+    /** The last command whose events were added; at most one row. */
+    record Cursor(long sequence) {}
+
+    private static final Table<String, Invocation> ROWS =
+            Table.of("events.invocations", Invocation.class, Invocation::id);
+    private static final Table<String, Present> DUE =
+            ROWS.index(
+                    "events.invocations.due",
+                    row -> row.targetKey() + ' ' + DueIndex.key(row.dueAtMillis(), row.id()));
+    private static final Table<String, Usage> USAGE =
+            Table.of("events.usage", Usage.class, Usage::target);
+    private static final Table<String, Cursor> CURSOR =
+            Table.of("events.cursor", Cursor.class, _ -> "");
+
+    private InvocationQueue() {}
+
+    static void declare(Schema.Builder schema) {
+        schema.tables(ROWS, USAGE, CURSOR)
+                .reply("events.enqueued", Enqueued.class)
+                .command("events.enqueue", 2, Enqueue.class, InvocationQueue::enqueue)
+                .command("events.endAttempt", 2, EndAttempt.class, InvocationQueue::endAttempt);
+    }
+
+    public static boolean isEmpty(View view) {
+        return view.get(ROWS).size() == 0;
+    }
+
+    /** The last command whose events were added. */
+    public static long cursor(View view) {
+        Cursor cursor = view.get(CURSOR, "");
+        return cursor == null ? 0 : cursor.sequence();
+    }
+
+    /** The {@linkplain Invocation#targetKey targets} that have invocations. */
+    public static Stream<String> targets(View view) {
+        return view.get(USAGE).values().map(Usage::target).filter(key -> !key.equals(TOTAL));
+    }
+
+    /** The invocations of a target that are due, earliest first. */
+    public static Stream<Invocation> due(View view, String target, long nowMillis) {
+        String end = target + ' ' + DueIndex.key(nowMillis + 1, "");
+        return view.get(DUE)
+                .streamFrom(target + ' ')
+                .map(Map.Entry::getKey)
+                .takeWhile(key -> key.compareTo(end) < 0)
+                .map(key -> Check.present(view.get(ROWS, DueIndex.idOf(key)), key));
+    }
+
+    private static Reply enqueue(Tx tx, Enqueue command) {
+        long cursor = cursor(tx);
+        var dropped = new ArrayList<String>();
+        for (Invocation each : command.invocations()) {
+            if ((each.sequence() != 0 && each.sequence() <= cursor)
+                    || tx.get(ROWS, each.id()) != null) {
+                continue;
+            }
+            if (each.sequence() > cursor(tx)) {
+                tx.put(CURSOR, new Cursor(each.sequence()));
+            }
+            if (used(tx, each.targetKey()) + each.bytes() > MAX_TARGET_BYTES
+                    || used(tx, TOTAL) + each.bytes() > MAX_REGION_BYTES) {
+                dropped.add(each.id());
+            } else {
+                tx.put(ROWS, each);
+                addUsage(tx, each.targetKey(), each.bytes());
+            }
+        }
+        return new Enqueued(List.copyOf(dropped));
+    }
+
+    private static Reply endAttempt(Tx tx, EndAttempt command) {
+        Invocation row = tx.get(ROWS, command.id());
+        if (row != null && command.retryAtMillis() == 0) {
+            tx.remove(ROWS, row.id());
+            addUsage(tx, row.targetKey(), -row.bytes());
+        } else if (row != null) {
+            tx.put(ROWS, row.retriedAt(command.retryAtMillis()));
+        }
+        return Reply.DONE;
+    }
+
+    private static long used(View view, String key) {
+        Usage usage = view.get(USAGE, key);
+        return usage == null ? 0 : usage.bytes();
+    }
+
+    private static void addUsage(Tx tx, String target, long bytes) {
+        for (String key : List.of(target, TOTAL)) {
+            long sum = used(tx, key) + bytes;
+            if (sum == 0) {
+                tx.remove(USAGE, key);
+            } else {
+                tx.put(USAGE, new Usage(key, sum));
+            }
+        }
+    }
+}

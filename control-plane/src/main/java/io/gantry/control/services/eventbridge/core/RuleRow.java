@@ -1,0 +1,25 @@
+package io.gantry.control.services.eventbridge.core;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.eventbridge.model.Rule;
+import software.amazon.awssdk.services.eventbridge.model.RuleState;
+import software.amazon.awssdk.services.eventbridge.model.Target;
+
+/**
+ * A rule with its targets.
+ *
+ * @param dueAtMillis the next occurrence of its schedule; 0 for none
+ */
+public record RuleRow(Rule rule, List<RuleTarget> targets, long dueAtMillis) {
+    /** A target and, unless it was the account's own key, the principal who put it. */
+    public record RuleTarget(Target target, @Nullable String configuredBy) {}
+
+    public boolean enabled() {
+        return rule.state() != RuleState.DISABLED;
+    }
+
+    public RuleRow withTargets(List<RuleTarget> changed) {
+        return new RuleRow(rule, changed, dueAtMillis);
+    }
+}

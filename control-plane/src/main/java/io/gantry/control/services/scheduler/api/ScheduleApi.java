@@ -1,0 +1,249 @@
+package io.gantry.control.services.scheduler.api;
+
+import static io.gantry.control.services.scheduler.core.SchedulerState.DEFAULT_GROUP;
+import static io.gantry.control.services.scheduler.core.SchedulerState.GROUPS;
+import static io.gantry.control.services.scheduler.core.SchedulerState.SCHEDULES;
+
+import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.schedule.Schedule;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.services.eventbridge.api.EventRequests;
+import io.gantry.control.services.eventbridge.core.Invocation;
+import io.gantry.control.services.eventbridge.pattern.EventJson;
+import io.gantry.control.services.eventbridge.target.SdkJson;
+import io.gantry.control.services.eventbridge.target.TargetKind;
+import io.gantry.control.services.eventbridge.target.TargetValidator;
+import io.gantry.control.services.scheduler.controller.ScheduleTargets;
+import io.gantry.control.services.scheduler.core.ScheduleRow;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.scheduler.model.ActionAfterCompletion;
+import software.amazon.awssdk.services.scheduler.model.CreateScheduleRequest;
+import software.amazon.awssdk.services.scheduler.model.CreateScheduleResponse;
+import software.amazon.awssdk.services.scheduler.model.DeleteScheduleRequest;
+import software.amazon.awssdk.services.scheduler.model.DeleteScheduleResponse;
+import software.amazon.awssdk.services.scheduler.model.FlexibleTimeWindow;
+import software.amazon.awssdk.services.scheduler.model.FlexibleTimeWindowMode;
+import software.amazon.awssdk.services.scheduler.model.GetScheduleRequest;
+import software.amazon.awssdk.services.scheduler.model.GetScheduleResponse;
+import software.amazon.awssdk.services.scheduler.model.ListSchedulesRequest;
+import software.amazon.awssdk.services.scheduler.model.ListSchedulesResponse;
+import software.amazon.awssdk.services.scheduler.model.RetryPolicy;
+import software.amazon.awssdk.services.scheduler.model.ScheduleState;
+import software.amazon.awssdk.services.scheduler.model.ScheduleSummary;
+import software.amazon.awssdk.services.scheduler.model.UpdateScheduleRequest;
+import software.amazon.awssdk.services.scheduler.model.UpdateScheduleResponse;
+
+/** Serves schedules. */
+public record ScheduleApi(TargetValidator validator) {
+    private static final int MAX_INPUT_BYTES = 256 << 10;
+    private static final Set<TargetKind> KINDS =
+            Collections.unmodifiableSet(
+                    EnumSet.of(
+                            TargetKind.ECS_TASK,
+                            TargetKind.TOPIC,
+                            TargetKind.FUNCTION,
+                            TargetKind.EVENT_BUS,
+                            TargetKind.OPERATION));
+
+    public void serve(Operations operations) {
+        operations
+                .writes(CreateScheduleRequest.class, this::create)
+                .writes(UpdateScheduleRequest.class, this::update)
+                .writes(
+                        DeleteScheduleRequest.class,
+                        (context, request) -> {
+                            context.resources(SCHEDULES).delete(id(request));
+                            return DeleteScheduleResponse.builder().build();
+                        })
+                .reads(
+                        GetScheduleRequest.class,
+                        (context, request) ->
+                                context.resources(SCHEDULES).get(id(request)).model().spec())
+                .reads(ListSchedulesRequest.class, ScheduleApi::list);
+    }
+
+    static String id(SdkPojo request) {
+        return group(request) + '/' + RequestMembers.text(request, "Name");
+    }
+
+    static String group(SdkPojo request) {
+        return RequestMembers.valueOf(request, "GroupName") instanceof String name
+                ? name
+                : DEFAULT_GROUP;
+    }
+
+    private SdkPojo create(RequestContext context, CreateScheduleRequest request) {
+        ScheduleRow row = started(context, spec(context, request, context.node().clock().now()));
+        String group = group(request);
+        context.resources(SCHEDULES)
+                .create(
+                        Resource.of(id(request), row)
+                                .withReferences(
+                                        group.equals(DEFAULT_GROUP)
+                                                ? List.of()
+                                                : List.of(GROUPS.reference(group))));
+        return CreateScheduleResponse.builder().scheduleArn(row.spec().arn()).build();
+    }
+
+    /** Replaces all members. A schedule whose timing is unchanged keeps its next occurrence. */
+    private SdkPojo update(RequestContext context, UpdateScheduleRequest request) {
+        Resource<ScheduleRow> stored =
+                context.resources(SCHEDULES)
+                        .update(
+                                id(request),
+                                row -> {
+                                    ScheduleRow old = row.model();
+                                    GetScheduleResponse spec =
+                                            spec(context, request, old.spec().creationDate());
+                                    return row.withModel(
+                                            timing(spec).equals(timing(old.spec()))
+                                                    ? new ScheduleRow(
+                                                            spec,
+                                                            Launchers.encode(
+                                                                    context.caller().identity()),
+                                                            old.nextMillis(),
+                                                            old.delayMillis())
+                                                    : started(context, spec));
+                                });
+        return UpdateScheduleResponse.builder().scheduleArn(stored.model().spec().arn()).build();
+    }
+
+    private static List<?> timing(GetScheduleResponse spec) {
+        return Arrays.asList(
+                spec.scheduleExpression(),
+                spec.scheduleExpressionTimezone(),
+                spec.startDate(),
+                spec.endDate(),
+                spec.flexibleTimeWindow(),
+                spec.state());
+    }
+
+    private static ScheduleRow started(RequestContext context, GetScheduleResponse spec) {
+        NodeContext node = context.node();
+        return new ScheduleRow(spec, Launchers.encode(context.caller().identity()), 0, 0)
+                .started(node.clock().nowMillis(), node.random().nextDouble());
+    }
+
+    private GetScheduleResponse spec(RequestContext context, SdkPojo request, Instant created) {
+        GetScheduleResponse given = SdkJson.copy(request, GetScheduleResponse.class);
+        RetryPolicy retry =
+                Objects.requireNonNullElse(
+                        given.target().retryPolicy(), RetryPolicy.builder().build());
+        GetScheduleResponse spec =
+                given.toBuilder()
+                        .name(RequestMembers.text(request, "Name"))
+                        .groupName(group(request))
+                        .arn(context.arn("scheduler", "schedule/" + id(request)))
+                        .state(Objects.requireNonNullElse(given.state(), ScheduleState.ENABLED))
+                        .actionAfterCompletion(
+                                Objects.requireNonNullElse(
+                                        given.actionAfterCompletion(), ActionAfterCompletion.NONE))
+                        .scheduleExpressionTimezone(
+                                Objects.requireNonNullElse(
+                                        given.scheduleExpressionTimezone(), "UTC"))
+                        .target(
+                                given.target().toBuilder()
+                                        .retryPolicy(
+                                                RetryPolicy.builder()
+                                                        .maximumRetryAttempts(
+                                                                Objects.requireNonNullElse(
+                                                                        retry
+                                                                                .maximumRetryAttempts(),
+                                                                        Invocation.MAX_RETRIES))
+                                                        .maximumEventAgeInSeconds(
+                                                                Objects.requireNonNullElse(
+                                                                        retry
+                                                                                .maximumEventAgeInSeconds(),
+                                                                        Invocation.MAX_AGE_SECONDS))
+                                                        .build())
+                                        .build())
+                        .creationDate(created)
+                        .lastModificationDate(context.node().clock().now())
+                        .build();
+        validateTiming(spec);
+        validateTarget(context, spec);
+        return spec;
+    }
+
+    private static void validateTiming(GetScheduleResponse spec) {
+        EventRequests.validated(
+                "Invalid Schedule Expression " + spec.scheduleExpression() + ". ",
+                () -> Schedule.parse(spec.scheduleExpression(), spec.scheduleExpressionTimezone()));
+        FlexibleTimeWindow window = spec.flexibleTimeWindow();
+        EventRequests.require(
+                (window.mode() == FlexibleTimeWindowMode.FLEXIBLE)
+                        == (window.maximumWindowInMinutes() != null),
+                "MaximumWindowInMinutes must be provided if and only if the Mode is FLEXIBLE.");
+        EventRequests.require(
+                spec.startDate() == null
+                        || spec.endDate() == null
+                        || spec.startDate().isBefore(spec.endDate()),
+                "The StartDate must come before the EndDate.");
+    }
+
+    private void validateTarget(RequestContext context, GetScheduleResponse spec) {
+        EventRequests.rejectKmsKey(spec.kmsKeyArn());
+        String input = EventRequests.orEmpty(spec.target().input());
+        EventRequests.require(
+                input.getBytes(StandardCharsets.UTF_8).length <= MAX_INPUT_BYTES,
+                "The Input may take 256 KiB.");
+        TargetKind kind =
+                EventRequests.validated(
+                        "Invalid Target. ",
+                        () ->
+                                validator.validate(
+                                        ScheduleTargets.of(spec), context.region(), KINDS));
+        EventRequests.require(
+                (kind == TargetKind.EVENT_BUS) == (spec.target().eventBridgeParameters() != null),
+                "EventBridgeParameters must be specified for an event bus, and for no other target.");
+        if (kind != TargetKind.TOPIC && !input.isEmpty()) {
+            EventRequests.validated(
+                    "Invalid Input. ",
+                    () -> EventJson.parse(input.replace("<aws.scheduler.attempt-number>", "1")));
+        }
+    }
+
+    private static SdkPojo list(RequestContext context, ListSchedulesRequest request) {
+        String group =
+                request.groupName() == null
+                        ? ""
+                        : ScheduleGroupApi.get(context, request.groupName()).id() + '/';
+        String prefix = EventRequests.orEmpty(request.namePrefix());
+        Stream<Resource<ScheduleRow>> rows =
+                context.resources(SCHEDULES)
+                        .list(group)
+                        .filter(
+                                row ->
+                                        row.model().spec().name().startsWith(prefix)
+                                                && (request.state() == null
+                                                        || request.state()
+                                                                == row.model().spec().state()));
+        var page =
+                EventRequests.page(
+                        rows,
+                        Resource::id,
+                        request.maxResults(),
+                        request.nextToken(),
+                        List.of(group, prefix));
+        return ListSchedulesResponse.builder()
+                .schedules(
+                        page.rows().stream()
+                                .map(row -> SdkJson.copy(row.model().spec(), ScheduleSummary.class))
+                                .toList())
+                .nextToken(page.nextToken())
+                .build();
+    }
+}

@@ -1,0 +1,72 @@
+package io.gantry.control.services.scheduler.controller;
+
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.eventbridge.controller.InvocationMetrics;
+import io.gantry.control.services.eventbridge.core.Invocation;
+import io.gantry.control.services.eventbridge.core.InvocationQueue;
+import io.gantry.control.services.scheduler.core.ScheduleRow;
+import io.gantry.control.services.scheduler.core.SchedulerState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import software.amazon.awssdk.services.scheduler.model.ActionAfterCompletion;
+
+/**
+ * Fires schedules. One command advances the schedule and adds its invocation; apply validates the
+ * schedule's version, so an occurrence fires once.
+ */
+public final class ScheduleTimer {
+    private static final int MAX_SCHEDULES_PER_STEP = 500;
+
+    private ScheduleTimer() {}
+
+    public static Controller controller(NodeContext node) {
+        return new RegionLoop(
+                node,
+                new RegionLoop.Job(
+                        node.loops().leader(),
+                        Duration.ofSeconds(1),
+                        state -> !SchedulerState.DUE.isEmpty(state),
+                        false,
+                        () -> ScheduleTimer::run));
+    }
+
+    private static CompletableFuture<?> run(RegionLoop.Scope scope) {
+        long now = scope.node().clock().nowMillis();
+        return CompletableFuture.allOf(
+                SchedulerState.DUE
+                        .due(scope.state(), now)
+                        .limit(MAX_SCHEDULES_PER_STEP)
+                        .map(row -> fire(scope, row, now))
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static CompletableFuture<?> fire(
+            RegionLoop.Scope scope, Resource<ScheduleRow> row, long now) {
+        NodeContext node = scope.node();
+        ScheduleRow next = row.model().advanced(now, node.random().nextDouble());
+        List<Invocation> invocations =
+                List.of(
+                        ScheduleTargets.invocation(
+                                row.model(), scope.region(), node.ids().uuid(), now));
+        var commands = new ArrayList<Command>();
+        commands.add(new ResourceCommands.PutResource(row.withModel(next)));
+        if (next.nextMillis() == 0
+                && next.spec().actionAfterCompletion() == ActionAfterCompletion.DELETE) {
+            commands.add(SchedulerState.SCHEDULES.deletion(row.id()));
+        }
+        commands.add(new InvocationQueue.Enqueue(invocations));
+        return scope.commands()
+                .submit(Command.Atomic.of(commands))
+                .thenAccept(
+                        committed ->
+                                new InvocationMetrics(node, scope.region())
+                                        .enqueued(invocations, committed.reply()));
+    }
+}
