@@ -2,7 +2,6 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.worker.dataplane.ServiceConnectCounts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -87,8 +86,7 @@ final class ServiceConnectIT {
             aCanaryIsRolledBack();
             assertThat(inFront("$b cat /site/answers").lines().distinct())
                     .containsExactly("one", "two", "three");
-            assertThat(countedRequests(task.substring(task.lastIndexOf('/') + 1)))
-                    .isGreaterThan(50);
+            assertThat(countedRequests()).isGreaterThan(50);
             aKilledDataPlaneServesTheSameNames();
         } finally {
             gantry("up");
@@ -286,14 +284,18 @@ final class ServiceConnectIT {
         return Stream.of("w1", "w2").map(shared.gantry.home().resolve("data")::resolve);
     }
 
-    private long countedRequests(String task) throws IOException {
-        for (Path worker : workers().toList()) {
-            ServiceConnectCounts counts = ServiceConnectCounts.read(worker);
-            if (counts != null && counts.tasks().containsKey(task)) {
-                return counts.tasks().get(task).get("back").status2xx();
-            }
-        }
-        return 0;
+    private double countedRequests() {
+        return new MetricReader(shared, REGION)
+                .read(
+                        "AWS/ECS",
+                        "HTTPCode_Target_2XX_Count",
+                        "Sum",
+                        "TargetDiscoveryName",
+                        "back",
+                        "ClusterName",
+                        CLUSTER,
+                        "ServiceName",
+                        "front");
     }
 
     private List<String> answers(int count, String options) {

@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Makes metrics and health messages of what the runtime reads off. */
@@ -28,6 +30,8 @@ final class Telemetry {
     private static final double MIB = 1 << 20;
     private static final double NANOS_PER_SECOND = 1e9;
     private Map<ContainerKey, Reading> before = Map.of();
+
+    private final Map<ContainerKey, Long> restarts = new HashMap<>();
 
     private record Reading(ContainerUsage usage, long atNanos) {}
 
@@ -47,6 +51,12 @@ final class Telemetry {
             }
         }
         before = now;
+        restarts.keySet()
+                .retainAll(
+                        state.open()
+                                .values()
+                                .flatMap(task -> task.containers().stream().map(task::key))
+                                .collect(Collectors.toSet()));
         return new Sample(metrics, health, runtimeHealthy);
     }
 
@@ -57,7 +67,9 @@ final class Telemetry {
             ContainerKey key = task.key(container);
             Reading reading = now.get(key);
             if (reading != null) {
-                containers.add(metric(container, reading, before.get(key)));
+                long total = container.restarts();
+                long known = Objects.requireNonNullElse(restarts.put(key, total), total);
+                containers.add(metric(container, reading, before.get(key), total - known));
             }
         }
         if (!containers.isEmpty()) {
@@ -73,7 +85,7 @@ final class Telemetry {
     }
 
     private static ContainerMetric metric(
-            LocalContainer container, Reading now, @Nullable Reading last) {
+            LocalContainer container, Reading now, @Nullable Reading last, long newRestarts) {
         ContainerUsage usage = now.usage();
         return new ContainerMetric(
                 null,
@@ -92,9 +104,7 @@ final class Telemetry {
                         null,
                         null),
                 new StorageStatsSet(counter(usage.readBytes()), counter(usage.writtenBytes())),
-                container.spec().restartPolicy() == null
-                        ? null
-                        : new RestartStatsSet(container.restarts()));
+                container.spec().restartPolicy() == null ? null : new RestartStatsSet(newRestarts));
     }
 
     private static StatsSet one(double value) {

@@ -229,6 +229,7 @@ public final class WorkerAgent implements AutoCloseable {
                             config.dataDirectory(),
                             networks,
                             tasks::report,
+                            tasks::report,
                             tasks::isConnected,
                             new SpoolShipper(
                                     new LogsClient(logsTransport, config.endpoints()),

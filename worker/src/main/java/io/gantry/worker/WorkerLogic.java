@@ -3,6 +3,7 @@ package io.gantry.worker;
 import io.gantry.common.acs.AcsMessage.GantryBalancerMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
+import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.worker.core.Agent;
@@ -88,6 +89,11 @@ public final class WorkerLogic {
     /** Reports the status of the balancer nodes. May be called from any thread. */
     public void report(GantryBalancerMessage status) {
         loop.run(() -> session.report(status));
+    }
+
+    /** Reports what the proxies counted. May be called from any thread. */
+    public void report(GantryTrafficMessage traffic) {
+        loop.run(() -> session.report(traffic));
     }
 
     /** Whether it has a session with the control plane. May be called from any thread. */

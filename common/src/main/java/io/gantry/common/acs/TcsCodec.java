@@ -15,6 +15,7 @@ public final class TcsCodec {
                             TcsMessage.PublishMetricsRequest.class,
                             TcsMessage.PublishHealthRequest.class,
                             TcsMessage.PublishInstanceStatusRequest.class,
+                            TcsMessage.GantryTrafficMessage.class,
                             TcsMessage.AckPublishMetric.class,
                             TcsMessage.AckPublishHealth.class,
                             TcsMessage.AckPublishInstanceStatus.class,

@@ -2,6 +2,7 @@ package io.gantry.common.acs;
 
 import static java.util.Objects.requireNonNull;
 
+import io.gantry.common.traffic.TrafficCounts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,18 @@ public sealed interface TcsMessage {
         public PublishInstanceStatusRequest {
             requireNonNull(metadata, "metadata");
             statuses = List.copyOf(statuses);
+        }
+    }
+
+    /**
+     * Gantry's extension, agent to server: what the worker's proxies counted in one interval. It is
+     * not acknowledged.
+     *
+     * @param ageMillis since the middle of the interval; the clocks need not agree
+     */
+    record GantryTrafficMessage(long ageMillis, List<TrafficCounts> counts) implements TcsMessage {
+        public GantryTrafficMessage {
+            counts = List.copyOf(counts);
         }
     }
 
@@ -157,6 +170,28 @@ public sealed interface TcsMessage {
         public TaskMetric {
             requireNonNull(taskArn, "taskArn");
             containerMetrics = List.copyOf(containerMetrics);
+        }
+
+        /** Only CPU, memory and restarts. */
+        public TaskMetric withoutDetails() {
+            return new TaskMetric(
+                    taskArn,
+                    null,
+                    null,
+                    null,
+                    containerMetrics.stream()
+                            .map(
+                                    each ->
+                                            new ContainerMetric(
+                                                    null,
+                                                    each.containerName(),
+                                                    each.cpuStatsSet(),
+                                                    each.memoryStatsSet(),
+                                                    null,
+                                                    null,
+                                                    each.restartStatsSet()))
+                            .toList(),
+                    null);
         }
     }
 

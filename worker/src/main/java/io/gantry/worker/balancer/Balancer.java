@@ -4,19 +4,21 @@ import io.gantry.common.traffic.ListenerRule.Forward;
 import io.gantry.common.traffic.ListenerRule.Weighted;
 import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.common.traffic.TargetReport;
-import io.gantry.worker.balancer.core.EndpointCounts;
+import io.gantry.common.traffic.TrafficCounts;
+import io.gantry.common.traffic.TrafficCounts.Counter;
+import io.gantry.worker.balancer.core.TrafficCounter;
 import io.gantry.worker.balancer.core.WeightedChoice;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,7 @@ final class Balancer {
     final Network vpc;
     final Set<Timed> timed = new HashSet<>();
     @Nullable AccessLog accessLog;
-    final Map<String, EndpointCounts> counts = new ConcurrentHashMap<>();
+    private final Map<String, TrafficCounter> traffic = new HashMap<>();
     private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
     private final long idleTimer;
     private List<TargetReport> reported = List.of();
@@ -106,6 +108,32 @@ final class Balancer {
                         : WeightedChoice.pick(
                                 forward.groups(), Weighted::weight, ThreadLocalRandom.current());
         return chosen == null ? null : groups.get(chosen.targetGroupArn());
+    }
+
+    /** The current counter of a target group's ARN or discovery name. */
+    TrafficCounter traffic(String name) {
+        return traffic.computeIfAbsent(name, _ -> new TrafficCounter());
+    }
+
+    /** The current counter of what belongs to no target group. */
+    TrafficCounter traffic() {
+        return traffic("");
+    }
+
+    List<TrafficCounts> takeTraffic(String source) {
+        traffic().add(Counter.ACTIVE_CONNECTIONS, timed.size());
+        for (TargetGroup group : groups.values()) {
+            int active = group.inFlight();
+            if (active > 0 || group.endpoint == null) {
+                group.traffic().add(Counter.ACTIVE_CONNECTIONS, active);
+            }
+        }
+        List<TrafficCounts> counts =
+                traffic.entrySet().stream()
+                        .map(each -> each.getValue().counts(source, each.getKey()))
+                        .toList();
+        traffic.clear();
+        return counts;
     }
 
     void report() {

@@ -4,8 +4,8 @@ import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.TargetReport;
+import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.balancer.core.Attributes;
-import io.gantry.worker.balancer.core.EndpointCounts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -105,10 +105,15 @@ public final class BalancerServer {
                 });
     }
 
-    /** The traffic to Service Connect endpoints so far, by discovery name. */
-    public Map<String, EndpointCounts> counts() {
-        Balancer running = balancer;
-        return running == null ? Map.of() : Map.copyOf(running.counts);
+    /** The traffic since the last call: of the whole balancer, and of each target group. */
+    public Future<List<TrafficCounts>> takeTraffic(String source) {
+        Promise<List<TrafficCounts>> taken = Promise.promise();
+        context.runOnContext(
+                _ -> {
+                    Balancer running = balancer;
+                    taken.complete(running == null ? List.of() : running.takeTraffic(source));
+                });
+        return taken.future();
     }
 
     /** Sets the access log, or none, from the next {@link #apply} on. */

@@ -103,6 +103,9 @@ final class Exchange implements Upstream.User {
 
     /** Responds with a short page, or aborts if a target's response has begun. */
     void respond(int status) {
+        if (!finished && !response.headWritten() && !response.closed()) {
+            frontend.balancer.traffic().proxyResponded(status);
+        }
         String title = HttpResponseStatus.valueOf(status).toString();
         respond(
                 status,

@@ -1,7 +1,7 @@
 package io.gantry.worker.balancer;
 
 import io.gantry.common.traffic.ListenerRule.Forward;
-import io.gantry.worker.balancer.core.EndpointCounts;
+import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -38,7 +38,7 @@ final class Forwarding {
     private final MultiMap headers;
     private final boolean webSocket;
     private final List<Upstream> unreachable = new ArrayList<>();
-    private final long startedMillis = Balancer.nowMillis();
+    private long sentNanos;
     private @Nullable Upstream target;
     private @Nullable HttpClientRequest outbound;
     private int attempts;
@@ -143,6 +143,9 @@ final class Forwarding {
         }
         target = chosen;
         chosen.acquire(exchange);
+        if (attempts == 1) {
+            group.traffic().increment(Counter.REQUESTS);
+        }
         if (exchange.entry != null) {
             exchange.entry.target = chosen.target.address() + ':' + chosen.target.port();
         }
@@ -155,6 +158,7 @@ final class Forwarding {
                         opened -> send(chosen, opened),
                         failure -> {
                             if (!exchange.isFinished()) {
+                                group.traffic().increment(Counter.TARGET_CONNECTION_ERRORS);
                                 group.observe(chosen, false);
                                 unreachable.add(chosen);
                                 attempt(failure instanceof ConnectTimeoutException ? 504 : 502);
@@ -169,6 +173,7 @@ final class Forwarding {
             return;
         }
         outbound = opened;
+        sentNanos = System.nanoTime();
         if (exchange.entry != null) {
             exchange.entry.sentToTarget = Instant.now();
         }
@@ -249,6 +254,7 @@ final class Forwarding {
         headSent = true;
         bodySent = true;
         exchange.touch();
+        group.traffic().add(Counter.BYTES, data.length());
         to.write(data);
         if (to.equals(outbound) && to.writeQueueFull()) {
             request.pause();
@@ -285,6 +291,7 @@ final class Forwarding {
             return;
         }
         response.setStatusCode(status);
+        group.traffic().targetResponded(status, (System.nanoTime() - sentNanos) / 1_000);
         if (exchange.entry != null) {
             exchange.entry.targetResponded = Instant.now();
             exchange.entry.targetStatus = Integer.toString(status);
@@ -315,6 +322,7 @@ final class Forwarding {
     private void relayBody(HttpClientResponse answer, Buffer data) {
         if (!exchange.isFinished()) {
             exchange.touch();
+            group.traffic().add(Counter.BYTES, data.length());
             response.write(data);
             if (!exchange.isFinished() && response.writeQueueFull()) {
                 answer.pause();
@@ -346,7 +354,8 @@ final class Forwarding {
         HttpFrontend frontend = exchange.frontend;
         outbound = null;
         response.putHeader("Connection", "Upgrade").putHeader("Upgrade", "websocket");
-        var tunnel = new Tunnel(frontend.balancer, () -> frontend.settings().idleMillis(), false);
+        var tunnel =
+                new Tunnel(frontend.balancer, group, () -> frontend.settings().idleMillis(), false);
         tunnel.use(chosen);
         tunnel.attach(answer.netSocket(), Sockets.channel(answer.request().connection()));
         frontend.balancer.timed.remove(exchange.client);
@@ -355,13 +364,8 @@ final class Forwarding {
     }
 
     private void finished() {
-        if (group.endpoint != null) {
-            int status = answered || response.getStatusCode() != 200 ? response.getStatusCode() : 0;
-            if (target != null && !answered && status == 504) {
-                group.observe(target, false);
-            }
-            group.endpoint.count(
-                    EndpointCounts.request(status, Balancer.nowMillis() - startedMillis));
+        if (target != null && !answered && response.getStatusCode() == 504) {
+            group.observe(target, false);
         }
         releaseTarget();
     }

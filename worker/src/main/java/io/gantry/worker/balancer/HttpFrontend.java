@@ -3,6 +3,7 @@ package io.gantry.worker.balancer;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.ListenerRule;
+import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.gantry.worker.balancer.core.Attributes;
 import io.gantry.worker.balancer.core.HttpSettings;
 import io.gantry.worker.balancer.core.Redirects;
@@ -119,6 +120,7 @@ final class HttpFrontend implements Frontend {
         var client = new ClientConnection(this, connection);
         clients.put(connection, client);
         balancer.timed.add(client);
+        balancer.traffic().increment(Counter.NEW_CONNECTIONS);
         // The channel's own future, since the connection's handler is lost in an upgrade.
         Sockets.channel(connection)
                 .closeFuture()
@@ -181,9 +183,11 @@ final class HttpFrontend implements Frontend {
         } else if (rule != null && rule.redirect() != null) {
             request.response()
                     .putHeader("location", Redirects.location(rule.redirect(), scheme, port, head));
+            balancer.traffic().increment(Counter.REDIRECTS);
             exchange.respond(rule.redirect().status());
         } else if (rule != null && rule.fixedResponse() != null) {
             ListenerRule.FixedResponse fixed = rule.fixedResponse();
+            balancer.traffic().increment(Counter.FIXED_RESPONSES);
             exchange.respond(
                     fixed.status(),
                     Objects.requireNonNullElse(fixed.contentType(), "text/plain")

@@ -1,12 +1,11 @@
 package io.gantry.worker.balancer;
 
-import io.gantry.worker.balancer.core.EndpointCounts;
 import io.gantry.worker.balancer.core.OutlierState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a target group does for a Service Connect endpoint: ejects outliers and counts traffic. */
+/** What a target group does for a Service Connect endpoint: ejects outliers. */
 final class ServiceConnectGroup {
     /** Short, so that a request to a dead host is retried well within its timeout. */
     static final int CONNECT_TIMEOUT_MILLIS = 2_500;
@@ -14,14 +13,7 @@ final class ServiceConnectGroup {
     /** The first attempt and two retries. */
     static final int MAX_ATTEMPTS = 3;
 
-    private final String discoveryName;
-    private final Map<String, EndpointCounts> counts;
     private final Map<Upstream, OutlierState> failing = new HashMap<>();
-
-    ServiceConnectGroup(String discoveryName, Map<String, EndpointCounts> counts) {
-        this.discoveryName = discoveryName;
-        this.counts = counts;
-    }
 
     void observe(Upstream target, boolean succeeded) {
         OutlierState next =
@@ -52,9 +44,5 @@ final class ServiceConnectGroup {
                                                 .isEjected(now))
                         .toList();
         return kept.isEmpty() ? targets : kept;
-    }
-
-    void count(EndpointCounts added) {
-        counts.merge(discoveryName, added, EndpointCounts::plus);
     }
 }

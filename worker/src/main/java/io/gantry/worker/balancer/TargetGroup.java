@@ -9,6 +9,7 @@ import io.gantry.worker.balancer.core.CheckResult;
 import io.gantry.worker.balancer.core.ServiceConnectAttributes;
 import io.gantry.worker.balancer.core.StickyCookie;
 import io.gantry.worker.balancer.core.TargetChoice;
+import io.gantry.worker.balancer.core.TrafficCounter;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ final class TargetGroup {
     final @Nullable ServiceConnectGroup endpoint;
 
     private final Balancer balancer;
+    private final String trafficName;
     private final Map<String, Upstream> targets = new LinkedHashMap<>();
     private final Map<Upstream, Long> checkTimers = new HashMap<>();
     private TargetGroupConfig config;
@@ -42,10 +44,8 @@ final class TargetGroup {
         this.config = config;
         token = StickyCookie.token(config.arn());
         String discoveryName = config.attributes().get(ServiceConnectAttributes.DISCOVERY_NAME);
-        endpoint =
-                discoveryName == null
-                        ? null
-                        : new ServiceConnectGroup(discoveryName, balancer.counts);
+        endpoint = discoveryName == null ? null : new ServiceConnectGroup();
+        trafficName = discoveryName == null ? config.arn() : discoveryName;
         attributes = new Attributes(config.attributes());
         choice = TargetChoice.of(attributes);
     }
@@ -105,6 +105,15 @@ final class TargetGroup {
         if (endpoint != null) {
             endpoint.observe(upstream, succeeded);
         }
+    }
+
+    TrafficCounter traffic() {
+        return balancer.traffic(trafficName);
+    }
+
+    /** The requests, connections and flows that its targets are serving. */
+    int inFlight() {
+        return targets.values().stream().mapToInt(Upstream::outstanding).sum();
     }
 
     /** How many targets may get new requests. */

@@ -3,8 +3,8 @@ package io.gantry.worker.balancer;
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.ListenerRule.Forward;
+import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.gantry.worker.balancer.core.Attributes;
-import io.gantry.worker.balancer.core.EndpointCounts;
 import io.gantry.worker.balancer.core.ProxyProtocol;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetServer;
@@ -90,12 +90,11 @@ final class TcpFrontend implements Frontend {
         var tunnel =
                 new Tunnel(
                         balancer,
+                        group,
                         () -> idleMillis,
                         tls == null && group.config().protocol() != Protocol.TLS);
         tunnel.attach(client);
-        if (group.endpoint != null) {
-            group.endpoint.count(EndpointCounts.CONNECTION);
-        }
+        group.traffic().increment(Counter.NEW_CONNECTIONS);
         SocketAddress source = client.remoteAddress();
         byte[] preface =
                 group.proxyProtocol()

@@ -1,5 +1,6 @@
 package io.gantry.worker.balancer;
 
+import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -42,6 +43,7 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
     }
 
     private final Balancer balancer;
+    private final TargetGroup group;
     private final LongSupplier idleMillis;
     private final boolean halfClose;
     private final List<End> ends = new ArrayList<>(2);
@@ -56,8 +58,9 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
     private boolean finished;
 
     /** With {@code halfClose}, one direction goes on after the other has ended; not for TLS. */
-    Tunnel(Balancer balancer, LongSupplier idleMillis, boolean halfClose) {
+    Tunnel(Balancer balancer, TargetGroup group, LongSupplier idleMillis, boolean halfClose) {
         this.balancer = balancer;
+        this.group = group;
         this.idleMillis = idleMillis;
         this.halfClose = halfClose;
         balancer.timed.add(this);
@@ -133,6 +136,7 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
 
     private void write(End from, End to, Buffer data) {
         activeMillis = Balancer.nowMillis();
+        group.traffic().add(Counter.BYTES, data.length());
         to.lastWrite = to.socket.write(data);
         if (to.channel.isOpen() && to.socket.writeQueueFull()) {
             from.setReading(false);

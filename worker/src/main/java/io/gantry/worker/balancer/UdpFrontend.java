@@ -2,6 +2,7 @@ package io.gantry.worker.balancer;
 
 import io.gantry.common.traffic.BalancerConfig.Listener;
 import io.gantry.common.traffic.ListenerRule.Forward;
+import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.gantry.worker.balancer.core.Attributes;
 import io.gantry.worker.balancer.core.ProxyProtocol;
 import io.vertx.core.Future;
@@ -93,6 +94,7 @@ final class UdpFrontend implements Frontend {
         var flow =
                 new Flow(
                         client,
+                        group,
                         target,
                         group.proxyProtocol()
                                 ? ProxyProtocol.relayed(
@@ -103,6 +105,7 @@ final class UdpFrontend implements Frontend {
                                         listener.port())
                                 : new byte[0]);
         flows.put(client, flow);
+        group.traffic().increment(Counter.NEW_CONNECTIONS);
         balancer.timed.add(flow);
         target.acquire(flow);
         flow.bound.onComplete(bound -> bound.handler(flow::toClient), _ -> flow.abort());
@@ -119,14 +122,16 @@ final class UdpFrontend implements Frontend {
     /** One client and its socket towards the target. */
     private final class Flow implements Balancer.Timed, Upstream.User {
         private final SocketAddress client;
+        private final TargetGroup group;
         private final Upstream target;
         private final byte[] header;
         private final DatagramSocket outbound;
         private final Future<DatagramSocket> bound;
         private long activeMillis = Balancer.nowMillis();
 
-        Flow(SocketAddress client, Upstream target, byte[] header) {
+        Flow(SocketAddress client, TargetGroup group, Upstream target, byte[] header) {
             this.client = client;
+            this.group = group;
             this.target = target;
             this.header = header;
             outbound = open(target.network);
@@ -134,6 +139,7 @@ final class UdpFrontend implements Frontend {
         }
 
         void toTarget(Buffer data) {
+            group.traffic().add(Counter.BYTES, data.length());
             activeMillis = Balancer.nowMillis();
             send(
                     bound,
@@ -146,6 +152,7 @@ final class UdpFrontend implements Frontend {
             if (packet.sender().port() == target.target.port()
                     && packet.sender().hostAddress().equals(target.target.address())) {
                 activeMillis = Balancer.nowMillis();
+                group.traffic().add(Counter.BYTES, packet.data().length());
                 send(
                         Future.succeededFuture(socket),
                         packet.data(),

@@ -2,6 +2,7 @@ package io.gantry.worker.dataplane;
 
 import io.gantry.common.acs.AcsMessage.GantryBalancerMessage;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
+import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.time.LoopThread;
 import io.gantry.common.traffic.BalancerNode;
@@ -40,6 +41,7 @@ public final class BalancerHost implements AutoCloseable {
     private final DataPlaneFiles files;
     private final VpcNetworks networks;
     private final Consumer<GantryBalancerMessage> reports;
+    private final Consumer<GantryTrafficMessage> traffic;
     private final BooleanSupplier connected;
     private final SpoolShipper accessLogs;
     private final LoopThread loop = new LoopThread("balancers");
@@ -62,6 +64,7 @@ public final class BalancerHost implements AutoCloseable {
             Path workerDirectory,
             VpcNetworks networks,
             Consumer<GantryBalancerMessage> reports,
+            Consumer<GantryTrafficMessage> traffic,
             BooleanSupplier connected,
             SpoolShipper accessLogs) {
         this.accessLogs = accessLogs;
@@ -69,6 +72,7 @@ public final class BalancerHost implements AutoCloseable {
         files = process.files();
         this.networks = networks;
         this.reports = reports;
+        this.traffic = traffic;
         this.connected = connected;
         loop.run(this::startPolling);
     }
@@ -154,6 +158,9 @@ public final class BalancerHost implements AutoCloseable {
             if (Files.exists(files.desired())) {
                 supervise();
                 accessLogs.poll(files.accessLogs());
+                if (connected.getAsBoolean()) {
+                    files.traffic().drain(System.currentTimeMillis(), traffic);
+                }
             }
             report();
         } catch (IOException | RuntimeException failure) {

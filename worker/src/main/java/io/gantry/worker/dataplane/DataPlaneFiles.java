@@ -67,8 +67,8 @@ record DataPlaneFiles(Path directory) {
         return directory.resolve("access-logs");
     }
 
-    Path serviceConnectCounts() {
-        return directory.resolve("service-connect-counts.json");
+    TrafficSpool traffic() {
+        return new TrafficSpool(directory.resolve("traffic"));
     }
 
     Path log() {

@@ -2,17 +2,23 @@ package io.gantry.worker.dataplane;
 
 import io.gantry.common.disk.DirectoryLock;
 import io.gantry.common.traffic.NodeReport;
+import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
 import io.gantry.worker.dataplane.DataPlaneFiles.Status;
 import io.gantry.worker.network.WiredNode;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,15 +36,16 @@ public final class DataPlaneMain {
     private final Vertx host = Transports.inHost();
     private final Map<String, ServedNode> served = new TreeMap<>();
     private final ServedNames names = new ServedNames();
-    private final ServedClients clients;
+    private final ServedClients clients = new ServedClients();
     private Desired desired = Desired.NOTHING;
     private String desiredVersion = "";
     private @Nullable Status written;
     private String lastFailure = "";
+    private long interval = System.currentTimeMillis() / TrafficCounts.INTERVAL_MILLIS;
 
     private DataPlaneMain(DataPlaneFiles files) {
         this.files = files;
-        clients = new ServedClients(files.serviceConnectCounts());
+
         keepalived = new Keepalived(files.directory());
     }
 
@@ -58,9 +65,10 @@ public final class DataPlaneMain {
         log.atInfo().log("data plane started");
         while (Files.exists(files.desired())) {
             try {
+                spoolTraffic();
                 reconcile();
                 lastFailure = "";
-            } catch (IOException | RuntimeException failure) {
+            } catch (IOException | TimeoutException | RuntimeException failure) {
                 if (!failure.toString().equals(lastFailure)) {
                     lastFailure = failure.toString();
                     log.atWarn().setCause(failure).log("desired state not applied, retrying");
@@ -118,6 +126,26 @@ public final class DataPlaneMain {
             written = status;
         }
         clients.reconcile(desired.serviceConnect());
+    }
+
+    private void spoolTraffic() throws IOException, TimeoutException {
+        long now = System.currentTimeMillis() / TrafficCounts.INTERVAL_MILLIS;
+        if (now == interval) {
+            return;
+        }
+        interval = now;
+        var counts = new ArrayList<TrafficCounts>();
+        for (Future<List<TrafficCounts>> taken :
+                Stream.concat(
+                                served.values().stream().map(ServedNode::takeTraffic),
+                                clients.takeTraffic())
+                        .toList()) {
+            counts.addAll(taken.await(TrafficCounts.INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+        }
+        if (!counts.isEmpty()) {
+            long middle = now * TrafficCounts.INTERVAL_MILLIS - TrafficCounts.INTERVAL_MILLIS / 2;
+            files.traffic().add(new TrafficSpool.Interval(middle, counts));
+        }
     }
 
     private NodeReport report(ServedNode node) {

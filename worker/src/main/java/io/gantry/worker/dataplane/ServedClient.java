@@ -2,8 +2,8 @@ package io.gantry.worker.dataplane;
 
 import io.gantry.common.traffic.ServiceConnectNamespace.Client;
 import io.gantry.common.traffic.ServiceConnectNamespace.Endpoint;
+import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.balancer.BalancerServer;
-import io.gantry.worker.balancer.core.EndpointCounts;
 import io.gantry.worker.network.WiredClient;
 import io.gantry.worker.serviceconnect.HostsFile;
 import io.gantry.worker.serviceconnect.ListenerPorts;
@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -81,8 +80,17 @@ final class ServedClient implements AutoCloseable {
         applied = endpoints;
     }
 
-    Map<String, EndpointCounts> counts() {
-        return egress.counts();
+    /** Without the endpoints that the task did not call. */
+    Future<List<TrafficCounts>> takeTraffic() {
+        return egress.takeTraffic(client.task())
+                .map(
+                        all ->
+                                all.stream()
+                                        .filter(
+                                                each ->
+                                                        !each.target().isEmpty()
+                                                                && !each.counters().isEmpty())
+                                        .toList());
     }
 
     private static void await(Future<?> future) throws TimeoutException {

@@ -3,8 +3,9 @@ package io.gantry.worker.dataplane;
 import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.common.traffic.ServiceConnectNamespace.Client;
 import io.gantry.common.traffic.ServiceConnectNamespace.Endpoint;
-import io.gantry.worker.balancer.core.EndpointCounts;
+import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.network.WiredClient;
+import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +22,6 @@ import org.slf4j.LoggerFactory;
 final class ServedClients implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServedClients.class);
     private static final Duration RETRY = Duration.ofSeconds(2);
-    private static final Duration COUNTS_INTERVAL = Duration.ofSeconds(5);
 
     /**
      * What the worker writes.
@@ -34,16 +34,8 @@ final class ServedClients implements AutoCloseable {
 
     private record Failure(String message, long retryAtNanos) {}
 
-    private final Path countsFile;
     private final Map<String, ServedClient> served = new HashMap<>();
     private final Map<String, Failure> failures = new HashMap<>();
-    private final long startedAtMillis = System.currentTimeMillis();
-    private long nextCountsNanos = System.nanoTime();
-    private ServiceConnectCounts written = new ServiceConnectCounts(startedAtMillis, Map.of());
-
-    ServedClients(Path countsFile) {
-        this.countsFile = countsFile;
-    }
 
     void reconcile(Desired desired) throws IOException {
         var tasks = new HashSet<String>();
@@ -64,7 +56,6 @@ final class ServedClients implements AutoCloseable {
                     }
                 });
         served.keySet().retainAll(tasks);
-        writeCounts();
     }
 
     /** A task that fails does not keep the others from being updated. */
@@ -94,18 +85,8 @@ final class ServedClients implements AutoCloseable {
         }
     }
 
-    private void writeCounts() throws IOException {
-        if (System.nanoTime() - nextCountsNanos < 0) {
-            return;
-        }
-        nextCountsNanos = System.nanoTime() + COUNTS_INTERVAL.toNanos();
-        var tasks = new TreeMap<String, Map<String, EndpointCounts>>();
-        served.forEach((task, proxy) -> tasks.put(task, proxy.counts()));
-        var counts = new ServiceConnectCounts(startedAtMillis, tasks);
-        if (!counts.equals(written)) {
-            DataPlaneFiles.write(countsFile, counts);
-            written = counts;
-        }
+    Stream<Future<List<TrafficCounts>>> takeTraffic() {
+        return served.values().stream().map(ServedClient::takeTraffic);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.NodeReport;
 import io.gantry.common.traffic.TargetReport;
+import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.balancer.BalancerServer;
 import io.gantry.worker.balancer.BalancerServer.Side;
 import io.gantry.worker.dataplane.SharedListeners.Published;
@@ -73,6 +74,12 @@ final class ServedNode implements AutoCloseable {
     /** Whether it has listeners and serves them all. */
     boolean accepts() {
         return error == null && !stale && applied != null && !applied.listeners().isEmpty();
+    }
+
+    Future<List<TrafficCounts>> takeTraffic() {
+        return running == null
+                ? Future.succeededFuture(List.of())
+                : running.server().takeTraffic(wired.node().id());
     }
 
     NodeReport report() {

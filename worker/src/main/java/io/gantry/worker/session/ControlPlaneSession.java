@@ -2,6 +2,7 @@ package io.gantry.worker.session;
 
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.worker.core.TaskReport;
@@ -166,6 +167,11 @@ public final class ControlPlaneSession {
     /** Sends the status of the balancer nodes, if there is a connection. */
     public void report(AcsMessage.GantryBalancerMessage status) {
         acs.send(status);
+    }
+
+    /** Sends what the proxies counted, if there is a connection. */
+    public void report(GantryTrafficMessage traffic) {
+        tcs.send(traffic);
     }
 
     /** Whether the control plane can send work. May be called from any thread. */

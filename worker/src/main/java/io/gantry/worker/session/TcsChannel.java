@@ -8,6 +8,7 @@ import io.gantry.common.acs.TcsMessage.HealthMetadata;
 import io.gantry.common.acs.TcsMessage.InstanceStatus;
 import io.gantry.common.acs.TcsMessage.MetricsMetadata;
 import io.gantry.common.acs.TcsMessage.TaskMetric;
+import io.gantry.common.traffic.TrafficCounts;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,7 +24,15 @@ import org.slf4j.LoggerFactory;
 /** The channel over which readings leave. */
 final class TcsChannel implements Link.Use {
     private static final Logger log = LoggerFactory.getLogger(TcsChannel.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(20);
+    private static final long INTERVAL_MILLIS = TrafficCounts.INTERVAL_MILLIS;
+
+    /** Every so many reports include health. */
+    private static final int HEALTH_EVERY = 4;
+
+    /** Every so many reports include network and storage, which take most of the bytes. */
+    private static final int DETAILS_EVERY = 12;
+
+    private static final int METRICS_PER_FRAME = 50;
     private static final int TASKS_PER_FRAME = 10;
 
     /** So long a change of health waits for others. */
@@ -75,7 +84,7 @@ final class TcsChannel implements Link.Use {
     @Override
     public void opened() {
         int mine = ++connection;
-        publishRegularly(mine);
+        publishRegularly(mine, 0);
     }
 
     @Override
@@ -97,7 +106,7 @@ final class TcsChannel implements Link.Use {
         }
     }
 
-    private void publishRegularly(int mine) {
+    private void publishRegularly(int mine, long round) {
         if (mine != connection) {
             return;
         }
@@ -105,17 +114,29 @@ final class TcsChannel implements Link.Use {
                 .sample(
                         sample -> {
                             if (mine == connection) {
-                                publish(sample);
+                                publish(sample, round);
                             }
                         });
-        parts.timers().after(INTERVAL, () -> publishRegularly(mine));
+        parts.timers().after(untilNextReport(), () -> publishRegularly(mine, round + 1));
     }
 
-    private void publish(WorkerTasks.Sample sample) {
-        List<TaskMetric> metrics = sample.metrics();
+    /** Workers report at different moments, all shortly before the nodes close an interval. */
+    private Duration untilNextReport() {
+        long offset =
+                INTERVAL_MILLIS / 2 + Math.floorMod(instance().hashCode(), INTERVAL_MILLIS / 3);
+        long wait = Math.floorMod(offset - parts.clock().nowMillis(), INTERVAL_MILLIS);
+        return Duration.ofMillis(wait < INTERVAL_MILLIS / 5 ? wait + INTERVAL_MILLIS : wait);
+    }
+
+    private void publish(WorkerTasks.Sample sample, long round) {
+        // The first reading of a container has no rates.
+        List<TaskMetric> metrics =
+                round % DETAILS_EVERY == 1
+                        ? sample.metrics()
+                        : sample.metrics().stream().map(TaskMetric::withoutDetails).toList();
         int from = 0;
         do {
-            int to = Math.min(metrics.size(), from + TASKS_PER_FRAME);
+            int to = Math.min(metrics.size(), from + METRICS_PER_FRAME);
             send(
                     new TcsMessage.PublishMetricsRequest(
                             new MetricsMetadata(
@@ -129,8 +150,10 @@ final class TcsChannel implements Link.Use {
                             seconds()));
             from = to;
         } while (from < metrics.size());
-        publishHealth(sample.health());
-        publishRuntime(sample.runtimeHealthy());
+        if (round % HEALTH_EVERY == 0) {
+            publishHealth(sample.health());
+            publishRuntime(sample.runtimeHealthy());
+        }
     }
 
     /** What an unhealthy task costs its users should not wait for the next regular reading. */
@@ -180,7 +203,7 @@ final class TcsChannel implements Link.Use {
                         seconds()));
     }
 
-    private void send(TcsMessage message) {
+    void send(TcsMessage message) {
         URI uri = link.uri();
         if (uri == null) {
             return;

@@ -13,7 +13,7 @@ import io.gantry.common.traffic.ServiceConnectNamespace.Pool;
 import io.gantry.common.traffic.ServiceConnectNamespace.Server;
 import io.gantry.common.traffic.ServiceConnectNamespace.Settings;
 import io.gantry.common.traffic.TargetGroupConfig.Target;
-import io.gantry.worker.balancer.core.EndpointCounts;
+import io.gantry.common.traffic.TrafficCounts;
 import io.gantry.worker.balancer.core.OutlierState;
 import io.gantry.worker.serviceconnect.ListenerPorts;
 import io.gantry.worker.serviceconnect.ProxyConfigs;
@@ -26,6 +26,7 @@ import io.vertx.core.http.WebSocketClient;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -182,16 +183,19 @@ final class ServiceConnectProxyTest {
                         Stream.of("/200", "/201", "/302", "/404", "/hang")
                                 .map(path -> fixture.get(path).status()))
                 .containsExactly(200, 201, 302, 404, 504);
-        EndpointCounts counts = proxy.counts().get("back");
-        assertThat(
-                        List.of(
-                                counts.requests(),
-                                counts.status2xx(),
-                                counts.status3xx(),
-                                counts.status4xx(),
-                                counts.status5xx()))
-                .containsExactly(5L, 2L, 1L, 1L, 1L);
-        assertThat(counts.maxLatencyMillis()).isGreaterThanOrEqualTo(1_000);
+        assertThat(traffic().counters())
+                .containsOnly(
+                        Map.entry("REQUESTS", 5L),
+                        Map.entry("TARGET_2XX", 2L),
+                        Map.entry("TARGET_3XX", 1L),
+                        Map.entry("TARGET_4XX", 1L));
+    }
+
+    private TrafficCounts traffic() {
+        return proxy.takeTraffic("task").await().stream()
+                .filter(each -> each.target().equals("back"))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
@@ -313,6 +317,6 @@ final class ServiceConnectProxyTest {
         assertThat(fixture.raw("TRACE / HTTP/1.1\r\nHost: back\r\n\r\n"))
                 .startsWith("HTTP/1.1 200")
                 .endsWith("tcp");
-        assertThat(proxy.counts().get("back").connections()).isEqualTo(1);
+        assertThat(traffic().get(TrafficCounts.Counter.NEW_CONNECTIONS)).isEqualTo(1);
     }
 }

@@ -26,7 +26,6 @@ public final class OneTaskProxy implements AutoCloseable {
     private final ScheduledExecutorService main = Executors.newSingleThreadScheduledExecutor();
     private final ServiceConnectTasks tasks;
     private final Client client;
-    private final Path counts;
     private ServedClients clients;
     private volatile ServedClients.Desired desired = ServedClients.Desired.NOTHING;
 
@@ -38,8 +37,7 @@ public final class OneTaskProxy implements AutoCloseable {
                         taskArn.substring(taskArn.lastIndexOf('/') + 1),
                         ADDRESS,
                         List.of(new Ingress(9000, 8080)));
-        counts = directory.resolve("counts.json");
-        clients = new ServedClients(counts);
+        clients = new ServedClients();
         var _ = main.scheduleWithFixedDelay(this::reconcile, 0, 20, TimeUnit.MILLISECONDS);
     }
 
@@ -70,7 +68,7 @@ public final class OneTaskProxy implements AutoCloseable {
         main.submit(
                         () -> {
                             clients.close();
-                            clients = new ServedClients(counts);
+                            clients = new ServedClients();
                         })
                 .get(60, TimeUnit.SECONDS);
     }

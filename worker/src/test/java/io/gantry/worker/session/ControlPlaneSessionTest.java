@@ -261,9 +261,15 @@ final class ControlPlaneSessionTest {
                         TcsMessage.PublishMetricsRequest.class,
                         metrics -> assertThat(metrics.metadata().idle()).isTrue());
 
-        int before = socket.sent.size();
-        time.advance(Duration.ofSeconds(41));
-        assertThat(socket.sent).hasSize(before * 3);
+        time.advance(Duration.ofSeconds(10));
+        socket.sent.clear();
+        time.advance(Duration.ofSeconds(40));
+        assertThat(socket.sent)
+                .filteredOn(text -> text.contains("PublishMetricsRequest"))
+                .hasSize(8);
+        assertThat(socket.sent)
+                .filteredOn(text -> text.contains("PublishInstanceStatusRequest"))
+                .hasSize(2);
     }
 
     @Test

@@ -27,6 +27,7 @@ import io.gantry.control.services.ecs.controller.JobLoop;
 import io.gantry.control.services.ecs.controller.ServiceLoop;
 import io.gantry.control.services.ecs.controller.SessionPatrol;
 import io.gantry.control.services.ecs.controller.Webhooks;
+import io.gantry.control.services.ecs.metric.CountMetrics;
 import java.util.List;
 
 /** Wires Amazon ECS on one node: operations, agent sessions and controllers. */
@@ -52,6 +53,7 @@ public final class EcsModule implements ServiceModule {
     private final ApiContext context;
     private final EcsControllers controllers;
     private final BalancerLoop balancers;
+    private final Controller counts;
 
     /** Starts the agent sessions. */
     public EcsModule(NodeContext node, Settings settings) {
@@ -73,7 +75,8 @@ public final class EcsModule implements ServiceModule {
         sessions.start();
         channels = new CommandChannels(sessions, replica, commands, node.node());
         var observations = new ObservationBatcher(commands, loops.sessions());
-        telemetry = new Telemetry(observations, replica, node.live(), clock);
+        telemetry = new Telemetry(observations, node);
+        counts = CountMetrics.loop(node);
         context =
                 new ApiContext(
                         commands,
@@ -110,7 +113,7 @@ public final class EcsModule implements ServiceModule {
 
     @Override
     public List<Controller> controllers() {
-        return List.of(controllers, balancers);
+        return List.of(controllers, balancers, counts);
     }
 
     public Settings settings() {

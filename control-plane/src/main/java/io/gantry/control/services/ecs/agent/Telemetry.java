@@ -5,19 +5,17 @@ import io.gantry.common.acs.TcsMessage.AckPublishHealth;
 import io.gantry.common.acs.TcsMessage.AckPublishInstanceStatus;
 import io.gantry.common.acs.TcsMessage.AckPublishMetric;
 import io.gantry.common.acs.TcsMessage.ContainerHealth;
-import io.gantry.common.acs.TcsMessage.ContainerMetric;
 import io.gantry.common.acs.TcsMessage.PublishHealthRequest;
 import io.gantry.common.acs.TcsMessage.PublishInstanceStatusRequest;
 import io.gantry.common.acs.TcsMessage.PublishMetricsRequest;
-import io.gantry.common.acs.TcsMessage.StatsSet;
 import io.gantry.common.acs.TcsMessage.TaskHealth;
 import io.gantry.common.acs.TcsMessage.TaskMetric;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
+import io.gantry.control.aws.NodeContext;
 import io.gantry.control.kernel.live.LiveStore;
-import io.gantry.control.kernel.live.LiveStore.Utilisation;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.ecs.api.common.Observations;
@@ -26,9 +24,11 @@ import io.gantry.control.services.ecs.core.command.TaskCommand.Observation;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Health;
-import java.util.HashMap;
+import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.metric.TaskMetrics;
+import io.gantry.control.services.ecs.metric.TrafficMetrics;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,18 +36,22 @@ import org.jspecify.annotations.Nullable;
  * go. Safe for use by many threads.
  */
 public final class Telemetry {
-    private static final double CPU_UNITS_PER_PERCENT = 10.24;
+    private static final long MAX_TRAFFIC_AGE_MILLIS = 600_000;
 
     private final Observations observations;
     private final Replica replica;
     private final LiveStore live;
     private final Clock clock;
+    private final TaskMetrics tasks;
+    private final TrafficMetrics traffic;
 
-    public Telemetry(Observations observations, Replica replica, LiveStore live, Clock clock) {
+    public Telemetry(Observations observations, NodeContext node) {
         this.observations = observations;
-        this.replica = replica;
-        this.live = live;
-        this.clock = clock;
+        replica = node.replica();
+        live = node.live();
+        clock = node.clock();
+        tasks = new TaskMetrics(node.metrics(), clock, node.loops().patrol());
+        traffic = new TrafficMetrics(node.metrics());
     }
 
     /** An agent, and whose it is. */
@@ -61,8 +65,19 @@ public final class Telemetry {
     public @Nullable TcsMessage answer(Reporter from, TcsMessage message) {
         return switch (message) {
             case PublishMetricsRequest metrics -> {
-                keep(from, metrics.taskMetrics());
+                record(from, metrics);
                 yield new AckPublishMetric("ok");
+            }
+            case TcsMessage.GantryTrafficMessage(long age, var counts) -> {
+                if (age <= MAX_TRAFFIC_AGE_MILLIS) {
+                    traffic.record(
+                            replica.state(),
+                            from.worker(),
+                            states(from).all(),
+                            counts,
+                            clock.nowMillis() - Math.max(0, age));
+                }
+                yield null;
             }
             case PublishHealthRequest health -> {
                 health.tasks().forEach(task -> report(from, task));
@@ -77,33 +92,29 @@ public final class Telemetry {
         };
     }
 
-    private void keep(Reporter from, List<TaskMetric> metrics) {
-        WorkerStates states = WorkerStates.of(replica.state().in(from.namespace()), from.worker());
-        Map<TaskId, Utilisation> used = new HashMap<>();
-        for (TaskMetric metric : metrics) {
+    private WorkerStates states(Reporter from) {
+        return WorkerStates.of(replica.state().in(from.namespace()), from.worker());
+    }
+
+    private void record(Reporter from, PublishMetricsRequest metrics) {
+        WorkerStates states = states(from);
+        Worker worker = states.own().workers().get(from.worker());
+        if (worker == null || worker.status() == Worker.Status.INACTIVE) {
+            return;
+        }
+        var reported = new ArrayList<TaskMetrics.Reported>();
+        for (TaskMetric metric : metrics.taskMetrics()) {
             TaskId id = WorkerSession.taskId(metric.taskArn());
-            Task task = id == null ? null : states.find(id);
-            if (task != null && task.worker().equals(from.worker())) {
-                used.put(task.id(), utilisation(metric.containerMetrics()));
+            if (id == null) {
+                continue;
+            }
+            ClusterState state = states.stateOf(id);
+            Task task = state.tasks().get(id);
+            if (task != null && task.alive() && task.worker().equals(from.worker())) {
+                reported.add(new TaskMetrics.Reported(state, task, metric.containerMetrics()));
             }
         }
-        if (!used.isEmpty()) {
-            live.utilisation(used);
-        }
-    }
-
-    private Utilisation utilisation(List<ContainerMetric> containers) {
-        double cpu = 0;
-        double memory = 0;
-        for (ContainerMetric container : containers) {
-            cpu += average(container.cpuStatsSet()) * CPU_UNITS_PER_PERCENT;
-            memory += average(container.memoryStatsSet());
-        }
-        return new Utilisation(cpu, memory, clock.nowMillis());
-    }
-
-    private static double average(@Nullable StatsSet stats) {
-        return stats == null || stats.sampleCount() == 0 ? 0 : stats.sum() / stats.sampleCount();
+        tasks.record(from.namespace(), worker, reported, metrics.metadata().fin());
     }
 
     /** Only what has changed goes into the log. */

@@ -1,0 +1,159 @@
+package io.gantry.control.services.ecs.metric;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.model.TaskId;
+import io.gantry.common.model.WorkerId;
+import io.gantry.common.traffic.TrafficCounts;
+import io.gantry.common.traffic.TrafficCounts.Counter;
+import io.gantry.control.aws.metric.MetricRecorder;
+import io.gantry.control.aws.metric.NodeMetrics;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.elb.core.BalancerNodes;
+import io.gantry.control.services.elb.core.Placement;
+import io.gantry.control.services.elb.metric.BalancerMetrics;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
+
+/** Records what a worker's balancer nodes and Service Connect proxies counted. Thread-safe. */
+public final class TrafficMetrics {
+    private record Endpoint(String namespaceId, String discoveryName) {}
+
+    private record Servers(Object table, Map<Endpoint, ServiceConnectMember> byEndpoint) {}
+
+    private final NodeMetrics metrics;
+    private final Map<AccountRegion, Servers> servers = new ConcurrentHashMap<>();
+
+    public TrafficMetrics(NodeMetrics metrics) {
+        this.metrics = metrics;
+    }
+
+    /**
+     * Ignores counts about the nodes and tasks of other workers.
+     *
+     * @param states those in which the worker has tasks
+     */
+    public void record(
+            State root,
+            WorkerId worker,
+            List<ClusterState> states,
+            List<TrafficCounts> all,
+            long atMillis) {
+        var nodes = new HashMap<String, Placement>();
+        BalancerNodes.placements(root)
+                .forEach(
+                        placement -> {
+                            Placement.Node node = placement.nodeOn(worker);
+                            if (node != null) {
+                                nodes.put(node.id(), placement);
+                            }
+                        });
+        for (TrafficCounts counts : all) {
+            Placement placement = nodes.get(counts.source());
+            if (placement != null) {
+                new BalancerMetrics(metrics, root, placement, atMillis).record(counts);
+                continue;
+            }
+            TaskId id = TaskId.find(counts.source());
+            for (ClusterState state : states) {
+                Task task = id == null ? null : state.tasks().get(id);
+                if (task != null && task.worker().equals(worker)) {
+                    recordCalls(state, task, counts, atMillis);
+                }
+            }
+        }
+    }
+
+    /** Only callers have a proxy, so their counts also give the metrics of the called service. */
+    private void recordCalls(ClusterState state, Task task, TrafficCounts counts, long atMillis) {
+        ServiceKey caller = task.service();
+        ServiceConnectMember member =
+                caller == null ? null : state.state().get(ServiceConnectMember.TABLE, caller);
+        ServiceConnectMember.Revision revision =
+                member == null ? null : member.revision(task.deployment());
+        if (caller == null || revision == null) {
+            return;
+        }
+        AccountRegion region = Check.present(state.realm(), "realm").home();
+        String name = counts.target();
+        ServiceConnectMember server =
+                servers(region, state).get(new Endpoint(revision.namespaceId(), name));
+        if (server == null) {
+            return;
+        }
+        MetricRecorder outbound = recorder(region, "TargetDiscoveryName", name, caller, atMillis);
+        MetricRecorder inbound =
+                recorder(region, "DiscoveryName", name, server.service(), atMillis);
+        outbound.responses(counts, StandardUnit.MILLISECONDS);
+        outbound.nonZero("TargetProcessedBytes", counts, Counter.BYTES);
+        inbound.nonZero("ProcessedBytes", counts, Counter.BYTES);
+        inbound.nonZero("RequestCount", counts, Counter.REQUESTS);
+        inbound.nonZero("NewConnectionCount", counts, Counter.NEW_CONNECTIONS);
+        inbound.gauge("ActiveConnectionCount", (double) counts.get(Counter.ACTIVE_CONNECTIONS));
+        double requests = (double) counts.get(Counter.REQUESTS);
+        if (requests > 0) {
+            long ready =
+                    server.revisions().stream()
+                            .flatMap(each -> each.instances().stream())
+                            .filter(ServiceConnectMember.Instance::ready)
+                            .count();
+            outbound.count("RequestCountPerTarget", requests / Math.max(1, ready));
+        }
+    }
+
+    private MetricRecorder recorder(
+            AccountRegion region,
+            String dimension,
+            String name,
+            ServiceKey service,
+            long atMillis) {
+        return new MetricRecorder(
+                metrics,
+                region,
+                "AWS/ECS",
+                atMillis,
+                List.of(
+                        List.of(dimension, name),
+                        List.of(
+                                dimension,
+                                name,
+                                "ClusterName",
+                                service.cluster(),
+                                "ServiceName",
+                                service.name())));
+    }
+
+    /** The index is kept until the table changes. */
+    private Map<Endpoint, ServiceConnectMember> servers(AccountRegion region, ClusterState state) {
+        var table = state.state().get(ServiceConnectMember.TABLE);
+        Servers known = servers.get(region);
+        if (known == null || known.table() != table) {
+            var index = new HashMap<Endpoint, ServiceConnectMember>();
+            table.forEach(
+                    (_, member) ->
+                            member.revisions()
+                                    .forEach(
+                                            revision ->
+                                                    revision.ports()
+                                                            .forEach(
+                                                                    port ->
+                                                                            index.put(
+                                                                                    new Endpoint(
+                                                                                            revision
+                                                                                                    .namespaceId(),
+                                                                                            port.settings()
+                                                                                                    .discoveryName()),
+                                                                                    member))));
+            known = new Servers(table, index);
+            servers.put(region, known);
+        }
+        return known.byEndpoint();
+    }
+}
