@@ -37,6 +37,9 @@ record Installation(
     /** The attribute by which a worker is known in the tables. */
     static final String WORKER_NAME = "gantry.worker-name";
 
+    /** Lets a stack of a dozen small Fargate tasks deploy on a machine with two cores. */
+    private static final int MIN_WORKER_CPU = 4_096;
+
     private static final int STEP = 10;
     private static final int TUNNEL_PORT_OFFSET = 3;
     private static final int ZONES = 3;
@@ -265,7 +268,7 @@ record Installation(
                 engine: %s
                 # No registry may be in reach; what is on the machine will do.
                 image-pull-behavior: prefer-cached
-                # The workers share this machine.
+                # The workers share this machine. On a small one they offer more CPU than it has.
                 cpu: %d
                 memory: %d
                 metadata-port: %d
@@ -279,7 +282,8 @@ record Installation(
                         zone(worker),
                         quoted(credentialsOf(worker).toString()),
                         engineName(),
-                        machine.getAvailableProcessors() * 1_024 / workers,
+                        Math.max(
+                                MIN_WORKER_CPU, machine.getAvailableProcessors() * 1_024 / workers),
                         (machine.getTotalMemorySize() >> 20) / workers,
                         worker.port(),
                         networkSettings(worker),

@@ -1,7 +1,19 @@
-package io.gantry.control.services.eventbridge.target; import software.amazon.awssdk.services.eventbridge.model.CreateConnectionAuthRequestParameters; import software.amazon.awssdk.services.eventbridge.model.ApiDestination; import software.amazon.awssdk.services.eventbridge.model.CreateConnectionOAuthRequestParameters; import software.amazon.awssdk.services.eventbridge.model.HttpParameters; import io.gantry.control.aws.NodeCalls; import io.gantry.control.aws.RegionLoop; import io.gantry.control.services.eventbridge.core.Invocation; import java.util.concurrent.CompletableFuture; import io.gantry.control.services.eventbridge.core.ConnectionRow; import io.gantry.control.services.eventbridge.core.EventBridgeState; import io.gantry.control.aws.AwsErrors; import java.util.Objects; import io.gantry.control.services.eventbridge.pattern.EventJson;
+package io.gantry.control.services.eventbridge.target;
 
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.NodeCalls;
+import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.kernel.resource.Resource;
-
+import io.gantry.control.services.eventbridge.core.ConnectionRow;
+import io.gantry.control.services.eventbridge.core.EventBridgeState;
+import io.gantry.control.services.eventbridge.core.Invocation;
+import io.gantry.control.services.eventbridge.pattern.EventJson;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import software.amazon.awssdk.services.eventbridge.model.ApiDestination;
+import software.amazon.awssdk.services.eventbridge.model.CreateConnectionAuthRequestParameters;
+import software.amazon.awssdk.services.eventbridge.model.CreateConnectionOAuthRequestParameters;
+import software.amazon.awssdk.services.eventbridge.model.HttpParameters;
 import tools.jackson.databind.JsonNode;
 
 /** Posts to an API destination with the credentials of its connection. */
@@ -9,13 +21,25 @@ final class DestinationTarget {
     private DestinationTarget() {}
 
     static CompletableFuture<?> post(RegionLoop.Scope scope, Invocation invocation) {
-        ApiDestination destination = EventBridgeState.destination(scope.state(), invocation.target().arn());
-        Resource<ConnectionRow> connection = destination == null ? null : EventBridgeState.connection(scope.state(), destination.connectionArn());
+        ApiDestination destination =
+                EventBridgeState.destination(scope.state(), invocation.target().arn());
+        Resource<ConnectionRow> connection =
+                destination == null
+                        ? null
+                        : EventBridgeState.connection(scope.state(), destination.connectionArn());
         if (destination == null || connection == null) {
-            throw AwsErrors.of("ResourceNotFoundException", "The API destination or its connection does not exist.");
+            throw AwsErrors.of(
+                    "ResourceNotFoundException",
+                    "The API destination or its connection does not exist.");
         }
-        var secrets = SdkJson.read(ConnectionSecrets.of(scope.node(), scope.region(), scope.state(), connection), CreateConnectionAuthRequestParameters.class);
-        HttpParameters http = Objects.requireNonNullElse(invocation.target().httpParameters(), HttpParameters.builder().build());
+        var secrets =
+                SdkJson.read(
+                        ConnectionSecrets.of(
+                                scope.node(), scope.region(), scope.state(), connection),
+                        CreateConnectionAuthRequestParameters.class);
+        HttpParameters http =
+                Objects.requireNonNullElse(
+                        invocation.target().httpParameters(), HttpParameters.builder().build());
         String address = destination.invocationEndpoint();
         for (String value : http.pathParameterValues()) {
             if (value.equals("..")) {
@@ -29,32 +53,45 @@ final class DestinationTarget {
         request.add(secrets.invocationHttpParameters());
         NodeCalls calls = scope.node().calls();
         switch (connection.model().connection().authorizationType()) {
-            case BASIC -> request.basicAuthorization(secrets.basicAuthParameters().username(), secrets.basicAuthParameters().password());
-            case API_KEY -> request.header(secrets.apiKeyAuthParameters().apiKeyName(), secrets.apiKeyAuthParameters().apiKeyValue());
+            case BASIC ->
+                    request.basicAuthorization(
+                            secrets.basicAuthParameters().username(),
+                            secrets.basicAuthParameters().password());
+            case API_KEY ->
+                    request.header(
+                            secrets.apiKeyAuthParameters().apiKeyName(),
+                            secrets.apiKeyAuthParameters().apiKeyValue());
             default -> {
-                return token(calls, secrets.oAuthParameters()).thenCompose(token -> {
-                    request.header("authorization", "Bearer " + token);
-                    return request.postJson(calls, invocation.payload());
-                });
+                return token(calls, secrets.oAuthParameters())
+                        .thenCompose(
+                                token -> {
+                                    request.header("authorization", "Bearer " + token);
+                                    return request.postJson(calls, invocation.payload());
+                                });
             }
         }
         return request.postJson(calls, invocation.payload());
     }
 
-    private static CompletableFuture<String> token(NodeCalls calls, CreateConnectionOAuthRequestParameters oauth) {
+    private static CompletableFuture<String> token(
+            NodeCalls calls, CreateConnectionOAuthRequestParameters oauth) {
         var request = new WebhookRequest(oauth.authorizationEndpoint());
-        request.basicAuthorization(oauth.clientParameters().clientID(), oauth.clientParameters().clientSecret());
+        request.basicAuthorization(
+                oauth.clientParameters().clientID(), oauth.clientParameters().clientSecret());
         request.add(oauth.oAuthHttpParameters());
-        return request.postTokenRequest(calls).thenApply(body -> {
-            try {
-                JsonNode token = EventJson.parse(body).path("access_token");
-                if (token.isString()) {
-                    return token.stringValue();
-                }
-            } catch (IllegalArgumentException mayQuoteTheToken) {
-                // Reported below, without the parser's message.
-            }
-            throw AwsErrors.unavailable("The authorization endpoint did not answer with an access_token.");
-        });
+        return request.postTokenRequest(calls)
+                .thenApply(
+                        body -> {
+                            try {
+                                JsonNode token = EventJson.parse(body).path("access_token");
+                                if (token.isString()) {
+                                    return token.stringValue();
+                                }
+                            } catch (IllegalArgumentException mayQuoteTheToken) {
+                                // Reported below, without the parser's message.
+                            }
+                            throw AwsErrors.unavailable(
+                                    "The authorization endpoint did not answer with an access_token.");
+                        });
     }
 }

@@ -1,10 +1,33 @@
-package io.gantry.control.services.eventbridge.target; import software.amazon.awssdk.services.cloudwatchlogs.model.PutLogEventsRequest; import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent; import software.amazon.awssdk.services.cloudwatchlogs.model.CreateLogStreamResponse; import software.amazon.awssdk.services.cloudwatchlogs.model.CreateLogStreamRequest; import io.gantry.control.aws.RegionLoop; import io.gantry.control.services.eventbridge.core.Invocation; import java.util.concurrent.CompletableFuture; import io.gantry.control.aws.policy.PolicySet; import io.gantry.control.aws.policy.MalformedPolicyException; import java.nio.charset.StandardCharsets; import io.gantry.control.services.logs.core.LogsState; import software.amazon.awssdk.core.SdkPojo; import java.util.stream.Stream; import io.gantry.common.wire.Identity; import io.gantry.control.aws.policy.PolicyEvaluator; import java.util.Set; import java.util.List; import io.gantry.control.aws.AwsErrors; import java.util.UUID; import io.gantry.control.aws.NodeCalls; import io.gantry.common.check.Check; import io.gantry.control.kernel.state.Reply; import io.gantry.control.services.eventbridge.pattern.EventJson; import io.gantry.control.services.iam.auth.ServiceRoles;
+package io.gantry.control.services.eventbridge.target;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
+import io.gantry.common.wire.Identity;
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.NodeCalls;
+import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.aws.policy.MalformedPolicyException;
 import io.gantry.control.aws.policy.Permission;
-import io.gantry.control.services.logs.core.LogStream;
 import io.gantry.control.aws.policy.PolicyDocument;
-
+import io.gantry.control.aws.policy.PolicyEvaluator;
+import io.gantry.control.aws.policy.PolicySet;
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.services.eventbridge.core.Invocation;
+import io.gantry.control.services.eventbridge.pattern.EventJson;
+import io.gantry.control.services.iam.auth.ServiceRoles;
+import io.gantry.control.services.logs.core.LogStream;
+import io.gantry.control.services.logs.core.LogsState;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.cloudwatchlogs.model.CreateLogStreamRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.CreateLogStreamResponse;
+import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent;
+import software.amazon.awssdk.services.cloudwatchlogs.model.PutLogEventsRequest;
 import tools.jackson.databind.JsonNode;
 
 /** Writes events to a log group, if a resource policy of CloudWatch Logs allows it. */
@@ -12,46 +35,110 @@ final class LogTarget {
     private LogTarget() {}
 
     static CompletableFuture<?> write(RegionLoop.Scope scope, Invocation invocation) {
-        String group = Check.present(Arn.parse(invocation.target().arn()), invocation.id()).resource().split(":", -1)[1];
-        String stream = UUID.nameUUIDFromBytes(invocation.targetKey().getBytes(StandardCharsets.UTF_8)).toString();
-        String streamArn = new Arn("logs", scope.region().region(), scope.region().account(), "log-group:" + group + ":log-stream:" + stream).toString();
+        String group =
+                Check.present(Arn.parse(invocation.target().arn()), invocation.id())
+                        .resource()
+                        .split(":", -1)[1];
+        String stream =
+                UUID.nameUUIDFromBytes(invocation.targetKey().getBytes(StandardCharsets.UTF_8))
+                        .toString();
+        String streamArn =
+                new Arn(
+                                "logs",
+                                scope.region().region(),
+                                scope.region().account(),
+                                "log-group:" + group + ":log-stream:" + stream)
+                        .toString();
         Identity account = new ServiceRoles(invocation.principal()).ofAccount(scope.region());
         NodeCalls calls = scope.node().calls();
         authorize(scope, invocation, Permission.of("logs:PutLogEvents", streamArn));
         CompletableFuture<?> created = CompletableFuture.completedFuture(Reply.DONE);
         if (scope.state().get(LogsState.STREAMS, LogStream.key(group, stream)) == null) {
             authorize(scope, invocation, Permission.of("logs:CreateLogStream", streamArn));
-            created = calls.call(account, CreateLogStreamRequest.builder().logGroupName(group).logStreamName(stream).build(), SdkPojo.class, null)
-                    .exceptionallyCompose(failure -> NodeCalls.error(failure).awsErrorDetails().errorCode().equals("ResourceAlreadyExistsException")
-                            ? CompletableFuture.completedFuture(CreateLogStreamResponse.builder().build())
-                            : CompletableFuture.failedFuture(failure));
+            created =
+                    calls.call(
+                                    account,
+                                    CreateLogStreamRequest.builder()
+                                            .logGroupName(group)
+                                            .logStreamName(stream)
+                                            .build(),
+                                    SdkPojo.class,
+                                    null)
+                            .exceptionallyCompose(
+                                    failure ->
+                                            NodeCalls.error(failure)
+                                                            .awsErrorDetails()
+                                                            .errorCode()
+                                                            .equals(
+                                                                    "ResourceAlreadyExistsException")
+                                                    ? CompletableFuture.completedFuture(
+                                                            CreateLogStreamResponse.builder()
+                                                                    .build())
+                                                    : CompletableFuture.failedFuture(failure));
         }
-        var put = PutLogEventsRequest.builder().logGroupName(group).logStreamName(stream)
-                .logEvents(InputLogEvent.builder().timestamp(invocation.createdAtMillis()).message(message(invocation)).build()).build();
+        var put =
+                PutLogEventsRequest.builder()
+                        .logGroupName(group)
+                        .logStreamName(stream)
+                        .logEvents(
+                                InputLogEvent.builder()
+                                        .timestamp(invocation.createdAtMillis())
+                                        .message(message(invocation))
+                                        .build())
+                        .build();
         return created.thenCompose(_ -> calls.call(account, put, SdkPojo.class, invocation.id()));
     }
 
     /** A transformer for a log group produces an object with the member {@code message}. */
     private static String message(Invocation invocation) {
-        if (invocation.target().inputTransformer() == null || !invocation.payload().stripLeading().startsWith("{")) {
+        if (invocation.target().inputTransformer() == null
+                || !invocation.payload().stripLeading().startsWith("{")) {
             return invocation.payload();
         }
         JsonNode message = EventJson.parse(invocation.payload()).path("message");
         return message.isString() ? message.stringValue() : invocation.payload();
     }
 
-    private static void authorize(RegionLoop.Scope scope, Invocation invocation, Permission permission) {
-        var statements = LogsState.POLICIES.list(scope.state(), "").flatMap(row -> {
-            try {
-                return PolicyDocument.parse(row.id(), row.model().policyDocument(), PolicyDocument.Kind.RESOURCE).statements().stream();
-            } catch (MalformedPolicyException allowsNothing) {
-                return Stream.empty();
-            }
-        }).toList();
-        var policy = new PolicySet.ResourcePolicy(new PolicyDocument("logs", statements), Set.of("Service:" + invocation.principal()), null, true, true);
-        Permission request = permission.with("aws:SourceArn", invocation.sourceArn()).with("aws:SourceAccount", scope.region().account());
-        if (!PolicyEvaluator.evaluate(PolicySet.of(List.of(), null).withResource(policy), request).allowed()) {
-            throw AwsErrors.of(403, "AccessDenied", "No resource policy of CloudWatch Logs allows %s to perform %s on %s.".formatted(invocation.principal(), permission.action(), permission.resource()));
+    private static void authorize(
+            RegionLoop.Scope scope, Invocation invocation, Permission permission) {
+        var statements =
+                LogsState.POLICIES
+                        .list(scope.state(), "")
+                        .flatMap(
+                                row -> {
+                                    try {
+                                        return PolicyDocument.parse(
+                                                row.id(),
+                                                row.model().policyDocument(),
+                                                PolicyDocument.Kind.RESOURCE)
+                                                .statements()
+                                                .stream();
+                                    } catch (MalformedPolicyException allowsNothing) {
+                                        return Stream.empty();
+                                    }
+                                })
+                        .toList();
+        var policy =
+                new PolicySet.ResourcePolicy(
+                        new PolicyDocument("logs", statements),
+                        Set.of("Service:" + invocation.principal()),
+                        null,
+                        true,
+                        true);
+        Permission request =
+                permission
+                        .with("aws:SourceArn", invocation.sourceArn())
+                        .with("aws:SourceAccount", scope.region().account());
+        if (!PolicyEvaluator.evaluate(PolicySet.of(List.of(), null).withResource(policy), request)
+                .allowed()) {
+            throw AwsErrors.of(
+                    403,
+                    "AccessDenied",
+                    "No resource policy of CloudWatch Logs allows %s to perform %s on %s."
+                            .formatted(
+                                    invocation.principal(),
+                                    permission.action(),
+                                    permission.resource()));
         }
     }
 }

@@ -1,7 +1,12 @@
-package io.gantry.control.services.eventbridge.target; import software.amazon.awssdk.core.SdkPojo; import io.gantry.common.wire.WireException; import io.gantry.control.services.eventbridge.pattern.EventJson; import io.gantry.control.aws.JsonForm; import java.nio.charset.StandardCharsets;
+package io.gantry.control.services.eventbridge.target;
 
 import io.gantry.common.wire.Json;
 import io.gantry.common.wire.Shape;
+import io.gantry.common.wire.WireException;
+import io.gantry.control.aws.JsonForm;
+import io.gantry.control.services.eventbridge.pattern.EventJson;
+import java.nio.charset.StandardCharsets;
+import software.amazon.awssdk.core.SdkPojo;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -22,16 +27,21 @@ public final class SdkJson {
     public static <T extends SdkPojo> T read(JsonNode json, Class<T> type) {
         Shape.Structure shape = Shape.Structure.of(type);
         try {
-            return type.cast(Json.TEXT.read(renamed(json, shape).toString().getBytes(StandardCharsets.UTF_8), shape));
+            return type.cast(
+                    Json.TEXT.read(
+                            renamed(json, shape).toString().getBytes(StandardCharsets.UTF_8),
+                            shape));
         } catch (WireException e) {
-            throw new IllegalArgumentException("The input is not a valid " + type.getSimpleName() + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "The input is not a valid " + type.getSimpleName() + ": " + e.getMessage(), e);
         }
     }
 
     private static JsonNode renamed(JsonNode json, Shape shape) {
         ObjectNode copy = EventJson.object();
         if (shape instanceof Shape.ListOf list && json.isArray()) {
-            return copy.arrayNode().addAll(json.valueStream().map(each -> renamed(each, list.element())).toList());
+            return copy.arrayNode()
+                    .addAll(json.valueStream().map(each -> renamed(each, list.element())).toList());
         }
         if (!(shape instanceof Shape.Structure structure) || !json.isObject()) {
             return json;
@@ -39,7 +49,11 @@ public final class SdkJson {
         for (var field : json.properties()) {
             structure.members().values().stream()
                     .filter(member -> member.name().equalsIgnoreCase(field.getKey()))
-                    .forEach(member -> copy.set(member.name(), renamed(field.getValue(), member.shape())));
+                    .forEach(
+                            member ->
+                                    copy.set(
+                                            member.name(),
+                                            renamed(field.getValue(), member.shape())));
         }
         return copy;
     }

@@ -1,6 +1,7 @@
-package io.gantry.control.services.eventbridge.target; import org.jspecify.annotations.Nullable;
+package io.gantry.control.services.eventbridge.target;
 
 import io.gantry.common.model.Arn;
+import org.jspecify.annotations.Nullable;
 
 /** The kinds of resource that a rule or a schedule can invoke. */
 public enum TargetKind {
@@ -16,14 +17,16 @@ public enum TargetKind {
     /** Null for an ARN of any other kind. */
     public static @Nullable TargetKind of(String text) {
         Arn arn = Arn.parse(text);
-        return arn == null ? null : switch (arn.service() + ':' + arn.resource().split("[:/]", 2)[0]) {
-            case "ecs:cluster" -> ECS_TASK;
-            case "logs:log-group" -> LOG_GROUP;
-            case "lambda:function" -> FUNCTION;
-            case "events:api-destination" -> API_DESTINATION;
-            case "events:event-bus" -> EVENT_BUS;
-            case "scheduler:aws-sdk" -> OPERATION;
-            default -> arn.service().equals("sns") ? TOPIC : null;
-        };
+        return arn == null
+                ? null
+                : switch (arn.service() + ':' + arn.resource().split("[:/]", 2)[0]) {
+                    case "ecs:cluster" -> ECS_TASK;
+                    case "logs:log-group" -> LOG_GROUP;
+                    case "lambda:function" -> FUNCTION;
+                    case "events:api-destination" -> API_DESTINATION;
+                    case "events:event-bus" -> EVENT_BUS;
+                    case "scheduler:aws-sdk" -> OPERATION;
+                    default -> arn.service().equals("sns") ? TOPIC : null;
+                };
     }
 }

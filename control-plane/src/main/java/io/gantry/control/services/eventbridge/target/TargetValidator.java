@@ -1,6 +1,11 @@
-package io.gantry.control.services.eventbridge.target; import io.gantry.control.services.ecs.controller.HookTargets; import java.util.Set; import io.gantry.control.kernel.state.AccountRegion; import io.gantry.common.check.Check; import java.util.Objects;
+package io.gantry.control.services.eventbridge.target;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.services.ecs.controller.HookTargets;
+import java.util.Objects;
+import java.util.Set;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 
 /** Validates what the targets of rules and schedules have in common. */
@@ -9,23 +14,31 @@ public record TargetValidator(HookTargets functions) {
     public TargetKind validate(Target target, AccountRegion region, Set<TargetKind> supported) {
         TargetKind kind = TargetKind.of(target.arn());
         if (kind == null || !supported.contains(kind)) {
-            throw new IllegalArgumentException("%s is not a supported target. The supported kinds are %s.".formatted(target.arn(), supported));
+            throw new IllegalArgumentException(
+                    "%s is not a supported target. The supported kinds are %s."
+                            .formatted(target.arn(), supported));
         }
         Arn arn = Check.present(Arn.parse(target.arn()), target);
-        if (kind != TargetKind.FUNCTION && kind != TargetKind.OPERATION && !arn.region().equals(region.region())) {
+        if (kind != TargetKind.FUNCTION
+                && kind != TargetKind.OPERATION
+                && !arn.region().equals(region.region())) {
             throw new IllegalArgumentException("The target " + arn + " is in another region.");
         }
         if ((kind == TargetKind.ECS_TASK) != (target.ecsParameters() != null)) {
-            throw new IllegalArgumentException("EcsParameters must be specified for an ECS cluster, and for no other target.");
+            throw new IllegalArgumentException(
+                    "EcsParameters must be specified for an ECS cluster, and for no other target.");
         }
-        if ((kind == TargetKind.ECS_TASK || kind == TargetKind.API_DESTINATION) && target.roleArn() == null) {
+        if ((kind == TargetKind.ECS_TASK || kind == TargetKind.API_DESTINATION)
+                && target.roleArn() == null) {
             throw new IllegalArgumentException("RoleArn is required for target " + arn + ".");
         }
         if (kind == TargetKind.FUNCTION && functions.address(target.arn()) == null) {
-            throw new IllegalArgumentException("The setting 'functions' has no address for " + arn + ".");
+            throw new IllegalArgumentException(
+                    "The setting 'functions' has no address for " + arn + ".");
         }
         if (kind == TargetKind.OPERATION) {
-            TargetRequests.operation(target.arn(), Objects.requireNonNullElse(target.input(), "{}"));
+            TargetRequests.operation(
+                    target.arn(), Objects.requireNonNullElse(target.input(), "{}"));
         }
         return kind;
     }

@@ -1,6 +1,20 @@
-package io.gantry.control.services.eventbridge.target; import java.util.Map; import java.time.Duration; import org.jspecify.annotations.Nullable; import java.util.Set; import java.util.concurrent.CompletableFuture; import io.gantry.control.aws.NodeCalls; import java.util.Base64; import java.nio.charset.StandardCharsets; import java.net.URI; import io.gantry.control.aws.AwsErrors; import java.util.stream.Collectors; import java.util.Locale; import io.gantry.control.services.eventbridge.pattern.EventJson; import java.util.TreeMap;
+package io.gantry.control.services.eventbridge.target;
 
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.NodeCalls;
+import io.gantry.control.services.eventbridge.pattern.EventJson;
+import java.net.URI;
 import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.eventbridge.model.ConnectionHttpParameters;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -8,7 +22,16 @@ import tools.jackson.databind.node.ObjectNode;
 final class WebhookRequest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Set<Integer> RETRIED = Set.of(401, 407, 409, 429);
-    private static final Set<String> RESERVED = Set.of("host", "content-length", "transfer-encoding", "connection", "upgrade", "expect", "te", "trailer");
+    private static final Set<String> RESERVED =
+            Set.of(
+                    "host",
+                    "content-length",
+                    "transfer-encoding",
+                    "connection",
+                    "upgrade",
+                    "expect",
+                    "te",
+                    "trailer");
 
     private final String address;
     private final Map<String, String> headers = new TreeMap<>();
@@ -32,7 +55,12 @@ final class WebhookRequest {
     }
 
     void basicAuthorization(String user, String password) {
-        header("authorization", "Basic " + Base64.getEncoder().encodeToString((user + ':' + password).getBytes(StandardCharsets.UTF_8)));
+        header(
+                "authorization",
+                "Basic "
+                        + Base64.getEncoder()
+                                .encodeToString(
+                                        (user + ':' + password).getBytes(StandardCharsets.UTF_8)));
     }
 
     void query(String name, String value) {
@@ -67,20 +95,29 @@ final class WebhookRequest {
     private CompletableFuture<String> post(NodeCalls calls, String body) {
         String separator = address.contains("?") ? "&" : "?";
         URI uri = URI.create(query.isEmpty() ? address : address + separator + form(query));
-        return calls.post(uri, headers, body, TIMEOUT).thenApply(response -> {
-            int status = response.status();
-            if (status / 100 != 2) {
-                throw AwsErrors.of(status >= 500 || RETRIED.contains(status) ? 503 : 400, "HttpError", uri.getHost() + " answered with status " + status);
-            }
-            return response.body();
-        });
+        return calls.post(uri, headers, body, TIMEOUT)
+                .thenApply(
+                        response -> {
+                            int status = response.status();
+                            if (status / 100 != 2) {
+                                throw AwsErrors.of(
+                                        status >= 500 || RETRIED.contains(status) ? 503 : 400,
+                                        "HttpError",
+                                        uri.getHost() + " answered with status " + status);
+                            }
+                            return response.body();
+                        });
     }
 
     private static String form(Map<String, String> values) {
-        return values.entrySet().stream().map(each -> encode(each.getKey()) + '=' + encode(each.getValue())).collect(Collectors.joining("&"));
+        return values.entrySet().stream()
+                .map(each -> encode(each.getKey()) + '=' + encode(each.getValue()))
+                .collect(Collectors.joining("&"));
     }
 
     static String encode(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20").replace("*", "%2A");
+        return URLEncoder.encode(text, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("*", "%2A");
     }
 }
