@@ -1,9 +1,22 @@
-package io.gantry.control.services.eventbridge; import java.util.concurrent.CompletableFuture; import io.gantry.control.aws.NodeCalls; import java.util.List; import java.util.ArrayList; import java.net.URI; import software.amazon.awssdk.awscore.exception.AwsServiceException; import java.util.TreeSet; import java.util.Map; import java.time.Duration;
+package io.gantry.control.services.eventbridge;
 
-import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.TestNode;
+import io.gantry.control.aws.NodeCalls;
+import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.Resource;
@@ -11,9 +24,6 @@ import software.amazon.awssdk.services.ecs.model.Task;
 import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.iam.IamClient;
 import software.amazon.awssdk.services.scheduler.SchedulerClient;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** A node with a cluster that can run the task definition {@code job}, and a webhook. */
 public abstract class EventsFixture {
@@ -34,10 +44,31 @@ public abstract class EventsFixture {
     protected EventsFixture() {
         use(new TestNode());
         ecs.createCluster(r -> r.clusterName("default"));
-        ecs.registerTaskDefinition(r -> r.family("job").containerDefinitions(ContainerDefinition.builder().name("job").image("busybox").memory(8).build()));
-        String arn = ecs.registerContainerInstance(r -> r.totalResources(
-                Resource.builder().name("CPU").type("INTEGER").integerValue(4096).build(),
-                Resource.builder().name("MEMORY").type("INTEGER").integerValue(4096).build())).containerInstance().containerInstanceArn();
+        ecs.registerTaskDefinition(
+                r ->
+                        r.family("job")
+                                .containerDefinitions(
+                                        ContainerDefinition.builder()
+                                                .name("job")
+                                                .image("busybox")
+                                                .memory(8)
+                                                .build()));
+        String arn =
+                ecs.registerContainerInstance(
+                                r ->
+                                        r.totalResources(
+                                                Resource.builder()
+                                                        .name("CPU")
+                                                        .type("INTEGER")
+                                                        .integerValue(4096)
+                                                        .build(),
+                                                Resource.builder()
+                                                        .name("MEMORY")
+                                                        .type("INTEGER")
+                                                        .integerValue(4096)
+                                                        .build()))
+                        .containerInstance()
+                        .containerInstanceArn();
         connect(WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1)));
     }
 
@@ -51,10 +82,12 @@ public abstract class EventsFixture {
         ecs = node.client(EcsClient.builder());
         events = node.client(EventBridgeClient.builder());
         scheduler = node.client(SchedulerClient.builder());
-        node.webhooks = (uri, headers, body, _) -> {
-            posts.add(new Post(uri, Map.copyOf(headers), body, next.time.nowMillis()));
-            return CompletableFuture.completedFuture(new NodeCalls.Response(status, "{\"access_token\":\"t0k\"}"));
-        };
+        node.webhooks =
+                (uri, headers, body, _) -> {
+                    posts.add(new Post(uri, Map.copyOf(headers), body, next.time.nowMillis()));
+                    return CompletableFuture.completedFuture(
+                            new NodeCalls.Response(status, "{\"access_token\":\"t0k\"}"));
+                };
     }
 
     protected void pass(int seconds) {
@@ -65,10 +98,26 @@ public abstract class EventsFixture {
     protected String role(String service, String action) {
         IamClient iam = node.client(IamClient.builder());
         String name = service + action.replace(':', '-');
-        String arn = iam.createRole(r -> r.roleName(name).assumeRolePolicyDocument(json(
-                "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':'sts:AssumeRole','Principal':{'Service':'" + service + ".amazonaws.com'}}}"))).role().arn();
-        iam.putRolePolicy(r -> r.roleName(name).policyName("p").policyDocument(json(
-                "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':'" + action + "','Resource':'*'}}")));
+        String arn =
+                iam.createRole(
+                                r ->
+                                        r.roleName(name)
+                                                .assumeRolePolicyDocument(
+                                                        json(
+                                                                "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':'sts:AssumeRole','Principal':{'Service':'"
+                                                                        + service
+                                                                        + ".amazonaws.com'}}}")))
+                        .role()
+                        .arn();
+        iam.putRolePolicy(
+                r ->
+                        r.roleName(name)
+                                .policyName("p")
+                                .policyDocument(
+                                        json(
+                                                "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':'"
+                                                        + action
+                                                        + "','Resource':'*'}}")));
         return arn;
     }
 
@@ -83,6 +132,10 @@ public abstract class EventsFixture {
     }
 
     protected static void fails(String code, String message, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(AwsServiceException.class, e -> assertThat(e.awsErrorDetails().errorCode()).isEqualTo(code)).hasMessageContaining(message);
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        AwsServiceException.class,
+                        e -> assertThat(e.awsErrorDetails().errorCode()).isEqualTo(code))
+                .hasMessageContaining(message);
     }
 }

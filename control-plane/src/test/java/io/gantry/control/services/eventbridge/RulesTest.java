@@ -1,13 +1,29 @@
-package io.gantry.control.services.eventbridge; import software.amazon.awssdk.services.eventbridge.model.EventBus; import software.amazon.awssdk.services.eventbridge.model.Target; import software.amazon.awssdk.services.eventbridge.model.ConnectionQueryStringParameter; import software.amazon.awssdk.services.eventbridge.model.PutEventsResultEntry; import software.amazon.awssdk.services.eventbridge.model.RuleState; import software.amazon.awssdk.services.eventbridge.model.Rule; import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry; import io.gantry.control.aws.JsonForm; import java.util.stream.Stream; import java.util.List; import io.gantry.control.aws.ServiceEvents; import java.time.Instant; import java.nio.charset.StandardCharsets; import io.gantry.control.services.eventbridge.core.InvocationQueue; import java.util.Map; import java.time.Duration;
+package io.gantry.control.services.eventbridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 
-import software.amazon.awssdk.services.eventbridge.model.Tag;
-import org.junit.jupiter.api.Test;
 import io.gantry.control.TestNode;
-import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import io.gantry.control.aws.JsonForm;
+import io.gantry.control.aws.ServiceEvents;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.services.eventbridge.core.InvocationQueue;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.eventbridge.model.ConnectionQueryStringParameter;
+import software.amazon.awssdk.services.eventbridge.model.EventBus;
+import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
+import software.amazon.awssdk.services.eventbridge.model.PutEventsResultEntry;
+import software.amazon.awssdk.services.eventbridge.model.Rule;
+import software.amazon.awssdk.services.eventbridge.model.RuleState;
+import software.amazon.awssdk.services.eventbridge.model.Tag;
+import software.amazon.awssdk.services.eventbridge.model.Target;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -21,34 +37,91 @@ final class RulesTest extends EventsFixture {
     }
 
     private PutEventsResultEntry put(String source, String detail) {
-        return events.putEvents(r -> r.entries(PutEventsRequestEntry.builder().source(source).detailType("order").detail(json(detail)).build())).entries().getFirst();
+        return events.putEvents(
+                        r ->
+                                r.entries(
+                                        PutEventsRequestEntry.builder()
+                                                .source(source)
+                                                .detailType("order")
+                                                .detail(json(detail))
+                                                .build()))
+                .entries()
+                .getFirst();
     }
 
     private Target.Builder job(String action) {
-        return Target.builder().arn(CLUSTER).roleArn(role("events", action)).ecsParameters(e -> e.taskDefinitionArn(JOB));
+        return Target.builder()
+                .arn(CLUSTER)
+                .roleArn(role("events", action))
+                .ecsParameters(e -> e.taskDefinitionArn(JOB));
     }
 
     private Target.Builder webhook() {
-        String connection = events.createConnection(r -> r.name("c").authorizationType("API_KEY").authParameters(a -> a
-                .apiKeyAuthParameters(k -> k.apiKeyName("X-Key").apiKeyValue("s3cr3t-key"))
-                .invocationHttpParameters(h -> h.queryStringParameters(ConnectionQueryStringParameter.builder().key("q").value("s3cr3t query").isValueSecret(true).build())))).connectionArn();
-        String arn = events.createApiDestination(r -> r.name("d").connectionArn(connection).httpMethod("POST").invocationEndpoint("https://hooks.test/*")).apiDestinationArn();
+        String connection =
+                events.createConnection(
+                                r ->
+                                        r.name("c")
+                                                .authorizationType("API_KEY")
+                                                .authParameters(
+                                                        a ->
+                                                                a.apiKeyAuthParameters(
+                                                                                k ->
+                                                                                        k.apiKeyName(
+                                                                                                        "X-Key")
+                                                                                                .apiKeyValue(
+                                                                                                        "s3cr3t-key"))
+                                                                        .invocationHttpParameters(
+                                                                                h ->
+                                                                                        h
+                                                                                                .queryStringParameters(
+                                                                                                        ConnectionQueryStringParameter
+                                                                                                                .builder()
+                                                                                                                .key(
+                                                                                                                        "q")
+                                                                                                                .value(
+                                                                                                                        "s3cr3t query")
+                                                                                                                .isValueSecret(
+                                                                                                                        true)
+                                                                                                                .build()))))
+                        .connectionArn();
+        String arn =
+                events.createApiDestination(
+                                r ->
+                                        r.name("d")
+                                                .connectionArn(connection)
+                                                .httpMethod("POST")
+                                                .invocationEndpoint("https://hooks.test/*"))
+                        .apiDestinationArn();
         return Target.builder().arn(arn).roleArn(role("events", "events:InvokeApiDestination"));
     }
 
     private Target.Builder logGroup() {
-        node.client(CloudWatchLogsClient.builder()).createLogGroup(r -> r.logGroupName("/aws/events/x"));
+        node.client(CloudWatchLogsClient.builder())
+                .createLogGroup(r -> r.logGroupName("/aws/events/x"));
         return Target.builder().arn(LOG_GROUP);
     }
 
     private void allowLogging() {
-        node.client(CloudWatchLogsClient.builder()).putResourcePolicy(r -> r.policyName("p").policyDocument(json(
-                "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':['logs:CreateLogStream','logs:PutLogEvents'],'Principal':{'Service':'events.amazonaws.com'},'Resource':'" + LOG_GROUP + ":*'}}")));
+        node.client(CloudWatchLogsClient.builder())
+                .putResourcePolicy(
+                        r ->
+                                r.policyName("p")
+                                        .policyDocument(
+                                                json(
+                                                        "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':['logs:CreateLogStream','logs:PutLogEvents'],'Principal':{'Service':'events.amazonaws.com'},'Resource':'"
+                                                                + LOG_GROUP
+                                                                + ":*'}}")));
     }
 
     /** One member of each logged event. */
     private List<String> logged(String pointer) {
-        return node.client(CloudWatchLogsClient.builder()).filterLogEvents(r -> r.logGroupName("/aws/events/x")).events().stream().map(event -> parse(event.message()).at(pointer).asString()).toList();
+        return node
+                .client(CloudWatchLogsClient.builder())
+                .filterLogEvents(r -> r.logGroupName("/aws/events/x"))
+                .events()
+                .stream()
+                .map(event -> parse(event.message()).at(pointer).asString())
+                .toList();
     }
 
     private static JsonNode parse(String text) {
@@ -57,8 +130,14 @@ final class RulesTest extends EventsFixture {
 
     @Test
     void managesBusesRulesTargetsAndTags() {
-        String bus = events.createEventBus(r -> r.name("orders").tags(Tag.builder().key("a").value("1").build())).eventBusArn();
-        String arn = events.putRule(r -> r.name("r").eventBusName(bus).eventPattern(SHOP)).ruleArn();
+        String bus =
+                events.createEventBus(
+                                r ->
+                                        r.name("orders")
+                                                .tags(Tag.builder().key("a").value("1").build()))
+                        .eventBusArn();
+        String arn =
+                events.putRule(r -> r.name("r").eventBusName(bus).eventPattern(SHOP)).ruleArn();
         events.putRule(r -> r.name("s").eventBusName("orders").eventPattern(SHOP));
         Target target = job("ecs:RunTask").id("t").build();
         events.putTargets(r -> r.rule("r").eventBusName("orders").targets(target));
@@ -66,55 +145,112 @@ final class RulesTest extends EventsFixture {
         events.disableRule(r -> r.name("r").eventBusName("orders"));
 
         assertThat(arn).isEqualTo(PREFIX.formatted("events") + "rule/orders/r");
-        assertThat(events.listEventBuses(r -> {}).eventBuses()).extracting(EventBus::name).containsExactly("default", "orders");
-        assertThat(events.describeRule(r -> r.name("r").eventBusName("orders")).state()).isEqualTo(RuleState.DISABLED);
-        assertThat(events.listTargetsByRule(r -> r.rule("r").eventBusName("orders")).targets()).containsExactly(target);
-        assertThat(events.listRuleNamesByTarget(r -> r.targetArn(CLUSTER).eventBusName("orders")).ruleNames()).containsExactly("r");
-        assertThat(events.listTagsForResource(r -> r.resourceARN(arn)).tags()).extracting(Tag::key).containsExactly("b");
-        assertThat(events.listTagsForResource(r -> r.resourceARN(bus)).tags()).extracting(Tag::key).containsExactly("a");
+        assertThat(events.listEventBuses(r -> {}).eventBuses())
+                .extracting(EventBus::name)
+                .containsExactly("default", "orders");
+        assertThat(events.describeRule(r -> r.name("r").eventBusName("orders")).state())
+                .isEqualTo(RuleState.DISABLED);
+        assertThat(events.listTargetsByRule(r -> r.rule("r").eventBusName("orders")).targets())
+                .containsExactly(target);
+        assertThat(
+                        events.listRuleNamesByTarget(
+                                        r -> r.targetArn(CLUSTER).eventBusName("orders"))
+                                .ruleNames())
+                .containsExactly("r");
+        assertThat(events.listTagsForResource(r -> r.resourceARN(arn)).tags())
+                .extracting(Tag::key)
+                .containsExactly("b");
+        assertThat(events.listTagsForResource(r -> r.resourceARN(bus)).tags())
+                .extracting(Tag::key)
+                .containsExactly("a");
         String token = events.listRules(r -> r.eventBusName("orders").limit(1)).nextToken();
-        assertThat(events.listRules(r -> r.eventBusName("orders").nextToken(token)).rules()).extracting(Rule::name).containsExactly("s");
-        fails("ValidationException", "has targets", () -> events.deleteRule(r -> r.name("r").eventBusName("orders")));
-        fails("ValidationException", "has rules", () -> events.deleteEventBus(r -> r.name("orders")));
+        assertThat(events.listRules(r -> r.eventBusName("orders").nextToken(token)).rules())
+                .extracting(Rule::name)
+                .containsExactly("s");
+        fails(
+                "ValidationException",
+                "has targets",
+                () -> events.deleteRule(r -> r.name("r").eventBusName("orders")));
+        fails(
+                "ValidationException",
+                "has rules",
+                () -> events.deleteEventBus(r -> r.name("orders")));
 
         events.removeTargets(r -> r.rule("r").eventBusName("orders").ids("t"));
-        List.of("r", "s").forEach(name -> events.deleteRule(r -> r.name(name).eventBusName("orders")));
+        List.of("r", "s")
+                .forEach(name -> events.deleteRule(r -> r.name(name).eventBusName("orders")));
         events.deleteEventBus(r -> r.name("orders"));
-        fails("ResourceNotFoundException", "orders", () -> events.describeEventBus(r -> r.name("orders")));
+        fails(
+                "ResourceNotFoundException",
+                "orders",
+                () -> events.describeEventBus(r -> r.name("orders")));
     }
 
     @Test
     void rejectsBadInputWithItsCause() {
-        fails("ValidationException", "EventPattern or ScheduleExpression", () -> events.putRule(r -> r.name("r")));
-        fails("ValidationException", "six fields", () -> events.putRule(r -> r.name("r").scheduleExpression("cron(0 0 * * *)")));
-        fails("ValidationException", "singular", () -> events.putRule(r -> r.name("r").scheduleExpression("rate(1 minutes)")));
-        fails("InvalidEventPatternException", "source", () -> events.putRule(r -> r.name("r").eventPattern(json("{'source':'shop'}"))));
-        fails("ValidationException", "not a supported target", () -> rule(SHOP, Target.builder().arn(PREFIX.formatted("sqs") + "queue")));
-        fails("ValidationException", "'functions'", () -> rule(SHOP, Target.builder().arn(PREFIX.formatted("lambda") + "function:f")));
-        fails("ValidationException", "EcsParameters", () -> rule(SHOP, Target.builder().arn(CLUSTER)));
+        fails(
+                "ValidationException",
+                "EventPattern or ScheduleExpression",
+                () -> events.putRule(r -> r.name("r")));
+        fails(
+                "ValidationException",
+                "six fields",
+                () -> events.putRule(r -> r.name("r").scheduleExpression("cron(0 0 * * *)")));
+        fails(
+                "ValidationException",
+                "singular",
+                () -> events.putRule(r -> r.name("r").scheduleExpression("rate(1 minutes)")));
+        fails(
+                "InvalidEventPatternException",
+                "source",
+                () -> events.putRule(r -> r.name("r").eventPattern(json("{'source':'shop'}"))));
+        fails(
+                "ValidationException",
+                "not a supported target",
+                () -> rule(SHOP, Target.builder().arn(PREFIX.formatted("sqs") + "queue")));
+        fails(
+                "ValidationException",
+                "'functions'",
+                () -> rule(SHOP, Target.builder().arn(PREFIX.formatted("lambda") + "function:f")));
+        fails(
+                "ValidationException",
+                "EcsParameters",
+                () -> rule(SHOP, Target.builder().arn(CLUSTER)));
         assertThat(put("aws.ecs", "{}").errorCode()).isEqualTo("NotAuthorizedForSourceException");
         assertThat(put("shop", "{").errorCode()).isEqualTo("MalformedDetail");
     }
 
     @Test
     void anEventRunsATaskWithTransformedInput() {
-        rule(SHOP, job("ecs:RunTask").inputTransformer(t -> t.inputPathsMap(Map.of("who", "$.detail.who[0]"))
-                .inputTemplate(json("{'containerOverrides':[{'name':'job','command':['for <who> by <aws.events.rule-name>',<who>]}]}"))));
+        rule(
+                SHOP,
+                job("ecs:RunTask")
+                        .inputTransformer(
+                                t ->
+                                        t.inputPathsMap(Map.of("who", "$.detail.who[0]"))
+                                                .inputTemplate(
+                                                        json(
+                                                                "{'containerOverrides':[{'name':'job','command':['for <who> by <aws.events.rule-name>',<who>]}]}"))));
         put("shop", "{'who':['a\\'b']}");
         put("other", "{}");
         pass(2);
 
-        assertThat(tasks()).singleElement().satisfies(task -> {
-            assertThat(task.startedBy()).isEqualTo("events-rule/r");
-            assertThat(task.overrides().containerOverrides().getFirst().command()).containsExactly("for a\"b by r", "a\"b");
-        });
+        assertThat(tasks())
+                .singleElement()
+                .satisfies(
+                        task -> {
+                            assertThat(task.startedBy()).isEqualTo("events-rule/r");
+                            assertThat(task.overrides().containerOverrides().getFirst().command())
+                                    .containsExactly("for a\"b by r", "a\"b");
+                        });
     }
 
     @Test
     void aRoleWithoutThePermissionInvokesNothing() {
         Target.Builder job = job("ecs:ListTasks");
         rule(SHOP, job);
-        events.putTargets(r -> r.rule("r").targets(webhook().id("w").roleArn(job.build().roleArn()).build()));
+        events.putTargets(
+                r -> r.rule("r").targets(webhook().id("w").roleArn(job.build().roleArn()).build()));
         put("shop", "{}");
         pass(5);
 
@@ -136,7 +272,11 @@ final class RulesTest extends EventsFixture {
         pass(120);
 
         List<Instant> times = logged("/time").stream().map(Instant::parse).toList();
-        assertThat(times).containsExactly(times.getFirst(), times.getFirst().plusSeconds(60), times.getFirst().plusSeconds(120));
+        assertThat(times)
+                .containsExactly(
+                        times.getFirst(),
+                        times.getFirst().plusSeconds(60),
+                        times.getFirst().plusSeconds(120));
     }
 
     @Test
@@ -145,7 +285,11 @@ final class RulesTest extends EventsFixture {
         ecs.runTask(r -> r.taskDefinition("job").startedBy("me"));
         pass(2);
         allowLogging();
-        String task = ecs.runTask(r -> r.taskDefinition("job").startedBy("me")).tasks().getFirst().taskArn();
+        String task =
+                ecs.runTask(r -> r.taskDefinition("job").startedBy("me"))
+                        .tasks()
+                        .getFirst()
+                        .taskArn();
         pass(2);
 
         assertThat(logged("/detail/taskArn")).containsExactly(task);
@@ -153,9 +297,19 @@ final class RulesTest extends EventsFixture {
 
     @Test
     void aServiceActionCarriesItsReason() {
-        rule(json("{'detail-type':['ECS Service Action'],'detail':{'eventType':['ERROR']}}"), logGroup());
+        rule(
+                json("{'detail-type':['ECS Service Action'],'detail':{'eventType':['ERROR']}}"),
+                logGroup());
         allowLogging();
-        ecs.registerTaskDefinition(r -> r.family("large").containerDefinitions(ContainerDefinition.builder().name("c").image("busybox").memory(8192).build()));
+        ecs.registerTaskDefinition(
+                r ->
+                        r.family("large")
+                                .containerDefinitions(
+                                        ContainerDefinition.builder()
+                                                .name("c")
+                                                .image("busybox")
+                                                .memory(8192)
+                                                .build()));
         ecs.createService(r -> r.serviceName("s").taskDefinition("large").desiredCount(1));
         pass(2);
 
@@ -176,7 +330,13 @@ final class RulesTest extends EventsFixture {
 
     @Test
     void aServicePublishesItsOwnEvents() {
-        var event = new ServiceEvents.Event(new AccountRegion(TestNode.REGION, TestNode.ACCOUNT), "aws.backup", "Done", List.of("arn"), () -> parse("{\"n\":1}"));
+        var event =
+                new ServiceEvents.Event(
+                        new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
+                        "aws.backup",
+                        "Done",
+                        List.of("arn"),
+                        () -> parse("{\"n\":1}"));
         rule(json("{'source':['aws.backup']}"), webhook().inputPath("$.detail"));
         node.context.calls().events().publish(event);
         pass(1);
@@ -190,23 +350,51 @@ final class RulesTest extends EventsFixture {
         put("shop", "{'id':'a/b?c'}");
         pass(1);
 
-        assertThat(posts).singleElement().satisfies(post -> {
-            assertThat(post.uri()).hasToString("https://hooks.test/a%2Fb%3Fc?q=s3cr3t%20query");
-            assertThat(post.headers()).containsEntry("x-key", "s3cr3t-key");
-        });
-        assertThat(new String(JsonForm.of(events.describeConnection(r -> r.name("c"))), StandardCharsets.UTF_8)).contains("X-Key").doesNotContain("s3cr3t");
-        assertThat(new String(node.snapshot(), StandardCharsets.ISO_8859_1)).contains("X-Key").doesNotContain("s3cr3t");
+        assertThat(posts)
+                .singleElement()
+                .satisfies(
+                        post -> {
+                            assertThat(post.uri())
+                                    .hasToString("https://hooks.test/a%2Fb%3Fc?q=s3cr3t%20query");
+                            assertThat(post.headers()).containsEntry("x-key", "s3cr3t-key");
+                        });
+        assertThat(
+                        new String(
+                                JsonForm.of(events.describeConnection(r -> r.name("c"))),
+                                StandardCharsets.UTF_8))
+                .contains("X-Key")
+                .doesNotContain("s3cr3t");
+        assertThat(new String(node.snapshot(), StandardCharsets.ISO_8859_1))
+                .contains("X-Key")
+                .doesNotContain("s3cr3t");
     }
 
     @Test
     void anUpdatedConnectionFetchesAnOauthToken() {
         rule(SHOP, webhook());
-        events.updateConnection(r -> r.name("c").authorizationType("OAUTH_CLIENT_CREDENTIALS").authParameters(a -> a.oAuthParameters(o -> o
-                .authorizationEndpoint("https://auth.test/token").httpMethod("POST").clientParameters(c -> c.clientID("id").clientSecret("pw")))));
+        events.updateConnection(
+                r ->
+                        r.name("c")
+                                .authorizationType("OAUTH_CLIENT_CREDENTIALS")
+                                .authParameters(
+                                        a ->
+                                                a.oAuthParameters(
+                                                        o ->
+                                                                o.authorizationEndpoint(
+                                                                                "https://auth.test/token")
+                                                                        .httpMethod("POST")
+                                                                        .clientParameters(
+                                                                                c ->
+                                                                                        c.clientID(
+                                                                                                        "id")
+                                                                                                .clientSecret(
+                                                                                                        "pw")))));
         put("shop", "{}");
         pass(1);
 
-        assertThat(posts).extracting(post -> post.headers().get("authorization")).containsExactly("Basic aWQ6cHc=", "Bearer t0k");
+        assertThat(posts)
+                .extracting(post -> post.headers().get("authorization"))
+                .containsExactly("Basic aWQ6cHc=", "Bearer t0k");
     }
 
     @Test
@@ -230,7 +418,8 @@ final class RulesTest extends EventsFixture {
     void aFullQueueThrottlesItsProducer() {
         rule(SHOP, webhook());
         String large = "{'text':'" + "x".repeat(250_000) + "'}";
-        List<PutEventsResultEntry> results = Stream.generate(() -> put("shop", large)).limit(68).toList();
+        List<PutEventsResultEntry> results =
+                Stream.generate(() -> put("shop", large)).limit(68).toList();
 
         assertThat(results.get(65).errorCode()).isNull();
         assertThat(results.getLast().errorCode()).isEqualTo("ThrottlingException");

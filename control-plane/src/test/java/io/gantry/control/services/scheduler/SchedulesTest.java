@@ -1,19 +1,41 @@
-package io.gantry.control.services.scheduler; import java.time.LocalDateTime; import java.time.Instant; import java.time.ZoneOffset; import software.amazon.awssdk.services.scheduler.model.Target; import software.amazon.awssdk.services.scheduler.model.CreateScheduleRequest; import software.amazon.awssdk.services.scheduler.model.ScheduleGroupSummary; import software.amazon.awssdk.services.scheduler.model.GetScheduleResponse; import software.amazon.awssdk.services.scheduler.model.ScheduleState; import io.gantry.control.services.eventbridge.EventsFixture; import java.util.List; import java.util.function.Consumer;
+package io.gantry.control.services.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.control.services.eventbridge.EventsFixture;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.Task;
-
+import software.amazon.awssdk.services.scheduler.model.CreateScheduleRequest;
+import software.amazon.awssdk.services.scheduler.model.GetScheduleResponse;
+import software.amazon.awssdk.services.scheduler.model.ScheduleGroupSummary;
+import software.amazon.awssdk.services.scheduler.model.ScheduleState;
 import software.amazon.awssdk.services.scheduler.model.Tag;
+import software.amazon.awssdk.services.scheduler.model.Target;
 
 final class SchedulesTest extends EventsFixture {
-    private final Target job = Target.builder().arn(CLUSTER).roleArn(role("scheduler", "ecs:RunTask"))
-            .ecsParameters(e -> e.taskDefinitionArn(JOB))
-            .input(json("{'containerOverrides':[{'name':'job','command':['<aws.scheduler.scheduled-time>','<aws.scheduler.attempt-number>']}]}")).build();
+    private final Target job =
+            Target.builder()
+                    .arn(CLUSTER)
+                    .roleArn(role("scheduler", "ecs:RunTask"))
+                    .ecsParameters(e -> e.taskDefinitionArn(JOB))
+                    .input(
+                            json(
+                                    "{'containerOverrides':[{'name':'job','command':['<aws.scheduler.scheduled-time>','<aws.scheduler.attempt-number>']}]}"))
+                    .build();
 
     private void create(Consumer<CreateScheduleRequest.Builder> members) {
-        scheduler.createSchedule(r -> members.accept(r.name("s").scheduleExpression("rate(1 minute)").flexibleTimeWindow(w -> w.mode("OFF")).target(job)));
+        scheduler.createSchedule(
+                r ->
+                        members.accept(
+                                r.name("s")
+                                        .scheduleExpression("rate(1 minute)")
+                                        .flexibleTimeWindow(w -> w.mode("OFF"))
+                                        .target(job)));
     }
 
     private Instant inSeconds(int seconds) {
@@ -21,14 +43,26 @@ final class SchedulesTest extends EventsFixture {
     }
 
     private List<List<String>> commands() {
-        return tasks().stream().map(task -> task.overrides().containerOverrides().getFirst().command()).toList();
+        return tasks().stream()
+                .map(task -> task.overrides().containerOverrides().getFirst().command())
+                .toList();
     }
 
     @Test
     void managesSchedulesGroupsAndTags() throws Exception {
-        String group = scheduler.createScheduleGroup(r -> r.name("g").tags(Tag.builder().key("a").value("1").build())).scheduleGroupArn();
+        String group =
+                scheduler
+                        .createScheduleGroup(
+                                r -> r.name("g").tags(Tag.builder().key("a").value("1").build()))
+                        .scheduleGroupArn();
         create(r -> r.groupName("g").state("DISABLED").description("old"));
-        scheduler.updateSchedule(r -> r.name("s").groupName("g").scheduleExpression("cron(0 2 * * ? *)").flexibleTimeWindow(w -> w.mode("OFF")).target(job));
+        scheduler.updateSchedule(
+                r ->
+                        r.name("s")
+                                .groupName("g")
+                                .scheduleExpression("cron(0 2 * * ? *)")
+                                .flexibleTimeWindow(w -> w.mode("OFF"))
+                                .target(job));
         use(node.restored());
 
         GetScheduleResponse stored = scheduler.getSchedule(r -> r.name("s").groupName("g"));
@@ -36,13 +70,25 @@ final class SchedulesTest extends EventsFixture {
         assertThat(stored.state()).isEqualTo(ScheduleState.ENABLED);
         assertThat(stored.description()).isNull();
         assertThat(stored.target().ecsParameters()).isEqualTo(job.ecsParameters());
-        assertThat(scheduler.listSchedules(r -> r.groupName("g")).schedules()).extracting(each -> each.target().arn()).containsExactly(CLUSTER);
-        assertThat(scheduler.listScheduleGroups(r -> {}).scheduleGroups()).extracting(ScheduleGroupSummary::name).containsExactly("default", "g");
-        assertThat(scheduler.listTagsForResource(r -> r.resourceArn(group)).tags()).extracting(Tag::key).containsExactly("a");
+        assertThat(scheduler.listSchedules(r -> r.groupName("g")).schedules())
+                .extracting(each -> each.target().arn())
+                .containsExactly(CLUSTER);
+        assertThat(scheduler.listScheduleGroups(r -> {}).scheduleGroups())
+                .extracting(ScheduleGroupSummary::name)
+                .containsExactly("default", "g");
+        assertThat(scheduler.listTagsForResource(r -> r.resourceArn(group)).tags())
+                .extracting(Tag::key)
+                .containsExactly("a");
         fails("ConflictException", "already exists", () -> create(r -> r.groupName("g")));
         fails("ResourceNotFoundException", "group h", () -> create(r -> r.groupName("h")));
-        fails("ValidationException", "time zone", () -> create(r -> r.scheduleExpressionTimezone("Mars/Olympus")));
-        fails("ValidationException", "MaximumWindowInMinutes", () -> create(r -> r.flexibleTimeWindow(w -> w.mode("FLEXIBLE"))));
+        fails(
+                "ValidationException",
+                "time zone",
+                () -> create(r -> r.scheduleExpressionTimezone("Mars/Olympus")));
+        fails(
+                "ValidationException",
+                "MaximumWindowInMinutes",
+                () -> create(r -> r.flexibleTimeWindow(w -> w.mode("FLEXIBLE"))));
         scheduler.deleteScheduleGroup(r -> r.name("g"));
         assertThat(scheduler.listSchedules(r -> {}).schedules()).isEmpty();
     }
@@ -50,24 +96,51 @@ final class SchedulesTest extends EventsFixture {
     @Test
     void aOneTimeScheduleFiresInItsZoneAndDeletesItself() {
         Instant time = inSeconds(10);
-        create(r -> r.scheduleExpression("at(" + LocalDateTime.ofInstant(time, ZoneOffset.ofHours(9)) + ")").scheduleExpressionTimezone("Asia/Tokyo").actionAfterCompletion("DELETE"));
+        create(
+                r ->
+                        r.scheduleExpression(
+                                        "at("
+                                                + LocalDateTime.ofInstant(
+                                                        time, ZoneOffset.ofHours(9))
+                                                + ")")
+                                .scheduleExpressionTimezone("Asia/Tokyo")
+                                .actionAfterCompletion("DELETE"));
         pass(8);
         assertThat(tasks()).isEmpty();
         pass(4);
 
         assertThat(commands()).containsExactly(List.of(time.toString(), "1"));
         assertThat(tasks()).extracting(Task::startedBy).containsExactly("chronos-schedule/s");
-        fails("ResourceNotFoundException", "Schedule s", () -> scheduler.getSchedule(r -> r.name("s")));
+        fails(
+                "ResourceNotFoundException",
+                "Schedule s",
+                () -> scheduler.getSchedule(r -> r.name("s")));
     }
 
     /** Creates a schedule that tags the cluster with each scheduled time. */
     private void createTagging(Consumer<CreateScheduleRequest.Builder> members) {
-        create(r -> members.accept(r.target(t -> t.arn("arn:aws:scheduler:::aws-sdk:ecs:tagResource").roleArn(role("scheduler", "ecs:TagResource"))
-                .input(json("{'ResourceArn':'" + CLUSTER + "','Tags':[{'Key':'<aws.scheduler.scheduled-time>','Value':'x'}]}")))));
+        create(
+                r ->
+                        members.accept(
+                                r.target(
+                                        t ->
+                                                t.arn("arn:aws:scheduler:::aws-sdk:ecs:tagResource")
+                                                        .roleArn(
+                                                                role(
+                                                                        "scheduler",
+                                                                        "ecs:TagResource"))
+                                                        .input(
+                                                                json(
+                                                                        "{'ResourceArn':'"
+                                                                                + CLUSTER
+                                                                                + "','Tags':[{'Key':'<aws.scheduler.scheduled-time>','Value':'x'}]}")))));
     }
 
     private List<Instant> tagged() {
-        return ecs.listTagsForResource(r -> r.resourceArn(CLUSTER)).tags().stream().map(tag -> Instant.parse(tag.key())).sorted().toList();
+        return ecs.listTagsForResource(r -> r.resourceArn(CLUSTER)).tags().stream()
+                .map(tag -> Instant.parse(tag.key()))
+                .sorted()
+                .toList();
     }
 
     @Test
@@ -82,7 +155,12 @@ final class SchedulesTest extends EventsFixture {
     @Test
     void aWindowLongerThanThePeriodDelaysButLosesNoOccurrence() {
         Instant start = inSeconds(1);
-        createTagging(r -> r.startDate(start).endDate(start.plusSeconds(250)).flexibleTimeWindow(w -> w.mode("FLEXIBLE").maximumWindowInMinutes(5)));
+        createTagging(
+                r ->
+                        r.startDate(start)
+                                .endDate(start.plusSeconds(250))
+                                .flexibleTimeWindow(
+                                        w -> w.mode("FLEXIBLE").maximumWindowInMinutes(5)));
         pass(3);
         assertThat(tagged()).isEmpty();
         pass(550);
@@ -92,11 +170,26 @@ final class SchedulesTest extends EventsFixture {
 
     @Test
     void aSchedulePutsEventsOnABus() {
-        events.putRule(r -> r.name("r").eventPattern(json("{'source':['clock'],'detail':{'n':[1]}}")));
-        var target = software.amazon.awssdk.services.eventbridge.model.Target.builder().id("t").arn(CLUSTER).roleArn(role("events", "ecs:RunTask")).ecsParameters(e -> e.taskDefinitionArn(JOB));
+        events.putRule(
+                r -> r.name("r").eventPattern(json("{'source':['clock'],'detail':{'n':[1]}}")));
+        var target =
+                software.amazon.awssdk.services.eventbridge.model.Target.builder()
+                        .id("t")
+                        .arn(CLUSTER)
+                        .roleArn(role("events", "ecs:RunTask"))
+                        .ecsParameters(e -> e.taskDefinitionArn(JOB));
         events.putTargets(r -> r.rule("r").targets(target.build()));
-        create(r -> r.target(t -> t.arn(PREFIX.formatted("events") + "event-bus/default").roleArn(role("scheduler", "events:PutEvents"))
-                .input("{\"n\":1}").eventBridgeParameters(e -> e.source("clock").detailType("tick"))));
+        create(
+                r ->
+                        r.target(
+                                t ->
+                                        t.arn(PREFIX.formatted("events") + "event-bus/default")
+                                                .roleArn(role("scheduler", "events:PutEvents"))
+                                                .input("{\"n\":1}")
+                                                .eventBridgeParameters(
+                                                        e ->
+                                                                e.source("clock")
+                                                                        .detailType("tick"))));
         pass(3);
 
         assertThat(tasks()).extracting(Task::startedBy).containsExactly("events-rule/r");

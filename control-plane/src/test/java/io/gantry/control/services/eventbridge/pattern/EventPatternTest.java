@@ -1,8 +1,14 @@
-package io.gantry.control.services.eventbridge.pattern; import java.util.stream.Collectors; import java.util.List; import java.util.Map; import java.util.Random; import java.util.stream.Stream;
+package io.gantry.control.services.eventbridge.pattern;
 
-import java.util.regex.Matcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,11 +18,16 @@ import software.amazon.awssdk.services.eventbridge.model.Target;
 
 final class EventPatternTest {
     private static boolean matches(String pattern, String event) {
-        return EventPattern.parse(pattern.replace('\'', '"')).matches(EventJson.parse(event.replace('\'', '"')));
+        return EventPattern.parse(pattern.replace('\'', '"'))
+                .matches(EventJson.parse(event.replace('\'', '"')));
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
             {'a':['x','y']}                                  | {'a':['z','y']}             | {'a':'Y'}
             {'a':[1]}                                        | {'a':1}                     | {'a':'1'}
             {'a':[null]}                                     | {'a':null}                  | {}
@@ -45,8 +56,22 @@ final class EventPatternTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "[]", "{}", "{'a':1}", "{'a':[]}", "{'a':[[1]]}", "{'a':[{'regex':'x'}]}", "{'a':[{'prefix':1}]}", "{'a':[{'wildcard':'**'}]}",
-            "{'a':[{'numeric':['<',5,'>',0]}]}", "{'a':[{'cidr':'10.0.0.0/33'}]}", "{'$or':[{'a':[1]}]}", "{'a':[1]} x"})
+    @ValueSource(
+            strings = {
+                "",
+                "[]",
+                "{}",
+                "{'a':1}",
+                "{'a':[]}",
+                "{'a':[[1]]}",
+                "{'a':[{'regex':'x'}]}",
+                "{'a':[{'prefix':1}]}",
+                "{'a':[{'wildcard':'**'}]}",
+                "{'a':[{'numeric':['<',5,'>',0]}]}",
+                "{'a':[{'cidr':'10.0.0.0/33'}]}",
+                "{'$or':[{'a':[1]}]}",
+                "{'a':[1]} x"
+            })
     void rejects(String pattern) {
         assertThatIllegalArgumentException().isThrownBy(() -> matches(pattern, "{}"));
     }
@@ -54,12 +79,38 @@ final class EventPatternTest {
     @Test
     void aMutatedPatternMatchesOrIsRejected() {
         var random = new Random(1);
-        List<String> values = List.of("1", "1e999", "'x'", "'>'", "'*'", "'::/0'", "null", "true", "[]", "{}", "[%s]", "[%s,%s]", "[%s,%s,%s,%s]", "{'a':%s}", "{'$or':%s}", "{'a.':%s}",
-                "{'prefix':%s}", "{'numeric':%s}", "{'anything-but':%s}", "{'cidr':%s}", "{'exists':%s}", "{'wildcard':%s}");
+        List<String> values =
+                List.of(
+                        "1",
+                        "1e999",
+                        "'x'",
+                        "'>'",
+                        "'*'",
+                        "'::/0'",
+                        "null",
+                        "true",
+                        "[]",
+                        "{}",
+                        "[%s]",
+                        "[%s,%s]",
+                        "[%s,%s,%s,%s]",
+                        "{'a':%s}",
+                        "{'$or':%s}",
+                        "{'a.':%s}",
+                        "{'prefix':%s}",
+                        "{'numeric':%s}",
+                        "{'anything-but':%s}",
+                        "{'cidr':%s}",
+                        "{'exists':%s}",
+                        "{'wildcard':%s}");
         for (int round = 0; round < Integer.getInteger("gantry.fuzz", 3_000); round++) {
             String pattern = "{'a':[%s]}";
             for (int step = 0; pattern.contains("%s"); step++) {
-                pattern = pattern.replaceFirst("%s", Matcher.quoteReplacement(values.get(random.nextInt(step < 20 ? values.size() : 8))));
+                pattern =
+                        pattern.replaceFirst(
+                                "%s",
+                                Matcher.quoteReplacement(
+                                        values.get(random.nextInt(step < 20 ? values.size() : 8))));
             }
             boolean alone;
             try {
@@ -68,7 +119,9 @@ final class EventPatternTest {
                 assertThat(e).as(pattern).isExactlyInstanceOf(IllegalArgumentException.class);
                 continue;
             }
-            assertThat(matches("{'$or':[{'b':[1]}," + pattern + "]}", "{'a':['x'],'b':2}")).as(pattern).isEqualTo(alone);
+            assertThat(matches("{'$or':[{'b':[1]}," + pattern + "]}", "{'a':['x'],'b':2}"))
+                    .as(pattern)
+                    .isEqualTo(alone);
         }
     }
 
@@ -76,13 +129,31 @@ final class EventPatternTest {
     void anyTextStaysTextInATemplate() {
         var random = new Random(2);
         String alphabet = "\"\\<>v${}\n,é";
-        Target target = Target.builder().inputTransformer(t -> t.inputPathsMap(Map.of("v", "$.list[0].text", "all", "$.list[*].text")).inputTemplate("[<v>, \"\\\"<v>\", <all>]")).build();
+        Target target =
+                Target.builder()
+                        .inputTransformer(
+                                t ->
+                                        t.inputPathsMap(
+                                                        Map.of(
+                                                                "v",
+                                                                "$.list[0].text",
+                                                                "all",
+                                                                "$.list[*].text"))
+                                                .inputTemplate("[<v>, \"\\\"<v>\", <all>]"))
+                        .build();
         for (int round = 0; round < Integer.getInteger("gantry.fuzz", 500); round++) {
-            String text = random.ints(6, 0, alphabet.length()).mapToObj(i -> alphabet.substring(i, i + 1)).collect(Collectors.joining());
+            String text =
+                    random.ints(6, 0, alphabet.length())
+                            .mapToObj(i -> alphabet.substring(i, i + 1))
+                            .collect(Collectors.joining());
             var event = EventJson.object();
             event.putArray("list").addObject().put("text", text);
-            var input = EventJson.parse(TargetInput.of(target, Rule.builder().name("r").arn("arn").build(), event, 0));
-            assertThat(Stream.of("/0", "/1", "/2/0").map(path -> input.at(path).stringValue())).containsExactly(text, '"' + text, text);
+            var input =
+                    EventJson.parse(
+                            TargetInput.of(
+                                    target, Rule.builder().name("r").arn("arn").build(), event, 0));
+            assertThat(Stream.of("/0", "/1", "/2/0").map(path -> input.at(path).stringValue()))
+                    .containsExactly(text, '"' + text, text);
         }
     }
 }

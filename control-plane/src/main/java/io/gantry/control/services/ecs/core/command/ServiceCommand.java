@@ -69,6 +69,8 @@ public sealed interface ServiceCommand extends EcsCommand {
      *     by side; 0 for the primary one and whatever it replaces. In a rolling deployment, from
      *     feature level 2, the earlier deployment whose ended tasks are replaced
      * @param evictions where more of its tasks could have the room of less important ones
+     * @param placementFailure the reason, such as {@code RESOURCE:CPU}, if the complaint is that a
+     *     task could not be placed
      */
     record CommitPlan(
             ServiceKey service,
@@ -78,10 +80,24 @@ public sealed interface ServiceCommand extends EcsCommand {
             List<TaskId> stops,
             @Nullable String complaint,
             long lane,
-            List<Eviction> evictions)
+            List<Eviction> evictions,
+            @Nullable String placementFailure)
             implements ServiceCommand {
         public CommitPlan {
             evictions = List.copyOf(evictions);
+        }
+
+        /** A plan without a placement failure. */
+        public CommitPlan(
+                ServiceKey service,
+                long basedOn,
+                Launch launch,
+                List<Start> starts,
+                List<TaskId> stops,
+                @Nullable String complaint,
+                long lane,
+                List<Eviction> evictions) {
+            this(service, basedOn, launch, starts, stops, complaint, lane, evictions, null);
         }
 
         /** A plan for the primary deployment. */

@@ -1,7 +1,6 @@
 package io.gantry.control.services.ecs.core.event;
 
 import io.gantry.common.model.TaskId;
-import io.gantry.control.services.ecs.core.event.Happening.Action;
 import io.gantry.control.services.ecs.core.event.Happening.DeploymentMoved;
 import io.gantry.control.services.ecs.core.event.Happening.ServiceActed;
 import io.gantry.control.services.ecs.core.event.Happening.TaskChanged;
@@ -9,6 +8,8 @@ import io.gantry.control.services.ecs.core.event.Happening.WorkerChanged;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
+import io.gantry.control.services.ecs.core.state.EventDetail;
+import io.gantry.control.services.ecs.core.state.EventDetail.Action;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Job;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what a command has made happen. Takes time for what has changed, not for what is there. */
@@ -115,7 +117,10 @@ public final class EventDeriver {
             return;
         }
         Service earlier = before.services().get(service.key());
-        List<Event> news = news(earlier, service);
+        List<EventDetail> news =
+                news(earlier, service).stream()
+                        .<EventDetail>flatMap(event -> Stream.ofNullable(event.detail()))
+                        .toList();
         if (earlier != null) {
             earlier.deployments().stream()
                     .filter(each -> service.deployment(each.number()) == null)
@@ -138,19 +143,25 @@ public final class EventDeriver {
                             service.desiredCount(),
                             null));
         }
-        for (Event each : news.reversed()) {
-            ServiceActed acted = ServiceWords.event(service.key(), each.message());
-            if (acted != null) {
-                found.add(acted);
+        for (EventDetail each : news.reversed()) {
+            if (each.action() != null) {
+                found.add(
+                        new ServiceActed(
+                                service.key(),
+                                each.action(),
+                                each.reason(),
+                                each.tasks(),
+                                each.desiredCount(),
+                                each.taskSet()));
             }
         }
     }
 
     private void deployment(
-            Service service, @Nullable Service earlier, Deployment now, List<Event> news) {
+            Service service, @Nullable Service earlier, Deployment now, List<EventDetail> news) {
         Deployment was = earlier == null ? null : earlier.deployment(now.number());
-        String back = ServiceWords.rollback(now.id());
-        boolean returns = news.stream().anyMatch(each -> each.message().endsWith(back));
+
+        boolean returns = news.stream().anyMatch(each -> now.id().equals(each.rollbackTo()));
         if (earlier != null && returns && now.rollout() != Rollout.IN_PROGRESS) {
             // All of its tasks were still there, so that it was complete at once.
             String who = isTripped(service, earlier.primary()) ? BREAKER : OTHERS;
@@ -165,13 +176,10 @@ public final class EventDeriver {
     }
 
     /** One that failed when it had no tasks left is forgotten at once, but for the diary. */
-    private void gone(Service service, Deployment last, List<Event> news) {
-        String failed = ServiceWords.failure(last.id());
-        for (Event each : news) {
-            int at = each.message().indexOf(failed);
-            if (at >= 0) {
-                String why = each.message().substring(at + failed.length());
-                String reason = (isTripped(service, last) ? BREAKER : OTHERS) + why;
+    private void gone(Service service, Deployment last, List<EventDetail> news) {
+        for (EventDetail each : news) {
+            if (last.id().equals(each.failed())) {
+                String reason = (isTripped(service, last) ? BREAKER : OTHERS) + each.reason();
                 found.add(
                         new DeploymentMoved(service.key(), last.failed(reason, after.nowMillis())));
             }

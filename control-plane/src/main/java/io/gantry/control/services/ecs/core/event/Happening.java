@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.event;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.EventDetail.Action;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -38,42 +39,6 @@ public sealed interface Happening {
             implements Happening {
         public ServiceActed {
             tasks = List.copyOf(tasks);
-        }
-    }
-
-    /** How serious something is, in ECS's words. */
-    enum Severity {
-        INFO,
-        WARN,
-        ERROR
-    }
-
-    /**
-     * What events say of a service's scheduler.
-     *
-     * @see <a
-     *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/ecs_service_events.html">Service
-     *     action events</a>
-     */
-    enum Action {
-        SERVICE_STEADY_STATE(Severity.INFO),
-        TASKSET_STEADY_STATE(Severity.INFO),
-        SERVICE_DESIRED_COUNT_UPDATED(Severity.INFO),
-        TASKS_STARTED(Severity.INFO),
-        TASKS_STOPPED(Severity.INFO),
-        SERVICE_REBALANCING_STARTED(Severity.INFO),
-        SERVICE_REBALANCING_COMPLETED(Severity.INFO),
-        SERVICE_TASK_START_IMPAIRED(Severity.WARN),
-        SERVICE_TASK_PLACEMENT_FAILURE(Severity.ERROR);
-
-        private final Severity severity;
-
-        Action(Severity severity) {
-            this.severity = severity;
-        }
-
-        public Severity severity() {
-            return severity;
         }
     }
 }

@@ -100,10 +100,11 @@ final class DaemonPlan {
         var refusals = new ArrayList<Refusal>();
         List<Start> starts = starts(places(refusals, census.startable(), _ -> true), ids);
         List<TaskId> stops = stops();
+        Refusal closest = new Plan(List.of(), refusals.size(), refusals).closest();
         String complaint =
                 refusals.isEmpty() && starts.isEmpty() && stops.isEmpty()
                         ? Obstacles.unreported(state, census)
-                        : complaint(refusals);
+                        : complaint(closest);
         boolean isNew = complaint != null && !service.hasSaid(complaint, state.nowMillis());
         // The judge counts again with each plan, also with one that says nothing else.
         boolean miscounted = wanted.size() != service.desiredCount();
@@ -120,7 +121,10 @@ final class DaemonPlan {
                 Launches.of(state, service, definition),
                 starts,
                 stops,
-                complaint);
+                complaint,
+                0,
+                List.of(),
+                closest == null ? null : closest.reason().code());
     }
 
     /** Machines that lack their task; one on which a task still stops has to wait. */
@@ -164,8 +168,7 @@ final class DaemonPlan {
         return stops.tasks().filter(stops::allows).map(Task::id).toList();
     }
 
-    private static @Nullable String complaint(List<Refusal> refusals) {
-        Refusal closest = new Plan(List.of(), refusals.size(), refusals).closest();
+    private static @Nullable String complaint(@Nullable Refusal closest) {
         return closest == null
                 ? null
                 : "was unable to place a task because no container instance met all of its"

@@ -143,7 +143,8 @@ public final class Reconciler {
                 List.of(),
                 complaint,
                 number,
-                List.of());
+                List.of(),
+                plan.unplaced() > 0 ? plan.reasonCode(Launches.launchType(earlier.spec())) : null);
     }
 
     /** The next step of the primary deployment. */
@@ -183,7 +184,10 @@ public final class Reconciler {
                 stops,
                 complaint,
                 Lanes.number(service),
-                preemption.evictions());
+                preemption.evictions(),
+                plan.unplaced() > preemption.helped()
+                        ? plan.reasonCode(Launches.launchType(service.spec()))
+                        : null);
     }
 
     private Preemption preemption(SplitPlan plan) {

@@ -132,10 +132,22 @@ public record SplitPlan(
         return new Plan(List.of(), unplaced, refusals).closest();
     }
 
+    /** The code of RunTask's failures for {@link #reason}; the reason itself if it has no code. */
+    public String reasonCode(String launchType) {
+        if (lacksFargate(launchType)) {
+            return "RESOURCE:FARGATE";
+        }
+        Refusal closest = empty.isEmpty() ? closest() : null;
+        return closest == null ? reason(launchType) : closest.reason().code();
+    }
+
+    private boolean lacksFargate(String launchType) {
+        return places.isEmpty() && refusals.isEmpty() && launchType.equals(Capacity.FARGATE);
+    }
+
     /** Why not all found a place, in the words of service events. */
     public String reason(String launchType) {
-        boolean nowhere = places.isEmpty() && refusals.isEmpty();
-        if (nowhere && launchType.equals(Capacity.FARGATE)) {
+        if (lacksFargate(launchType)) {
             return "Capacity is unavailable at this time. Please try again later or in a different"
                     + " availability zone.";
         }

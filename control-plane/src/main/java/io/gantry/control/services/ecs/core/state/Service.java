@@ -117,8 +117,13 @@ public record Service(
         INACTIVE
     }
 
-    /** A line in the service's diary. */
-    public record Event(UUID id, long createdAtMillis, String message) {}
+    /**
+     * A service event.
+     *
+     * @param detail null if EventBridge has no event for it, or an earlier release wrote it
+     */
+    public record Event(
+            UUID id, long createdAtMillis, String message, @Nullable EventDetail detail) {}
 
     public software.amazon.awssdk.services.ecs.model.Service spec() {
         return goal.spec();

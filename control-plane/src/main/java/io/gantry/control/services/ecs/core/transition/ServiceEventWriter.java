@@ -8,6 +8,8 @@ import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
 import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
 import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.EventDetail;
+import io.gantry.control.services.ecs.core.state.EventDetail.Action;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Service.Event;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
@@ -16,6 +18,7 @@ import io.gantry.control.services.ecs.core.state.TaskTargets;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.AssignPublicIp;
 import software.amazon.awssdk.services.ecs.model.AwsVpcConfiguration;
 
@@ -50,10 +53,15 @@ final class ServiceEventWriter {
                 .forEach(sentence -> write(key, sentence));
         if (!stopped.isEmpty()) {
             List<TaskId> ids = stopped.stream().map(Task::id).toList();
-            write(key, "has stopped " + running(ids.size()) + ": " + names(ids) + ".");
+            write(
+                    key,
+                    "has stopped " + running(ids.size()) + ": " + names(ids) + ".",
+                    EventDetail.of(Action.TASKS_STOPPED, ids));
         }
         if (complaint != null) {
-            complain(key, complaint);
+            String failure = plan.placementFailure();
+            complain(
+                    key, complaint, failure == null ? null : EventDetail.placementFailure(failure));
         }
     }
 
@@ -90,7 +98,10 @@ final class ServiceEventWriter {
     }
 
     void impaired(ServiceKey key) {
-        complain(key, "is unable to consistently start tasks successfully.");
+        complain(
+                key,
+                "is unable to consistently start tasks successfully.",
+                EventDetail.of(Action.SERVICE_TASK_START_IMPAIRED));
     }
 
     void crashed(ServiceKey key, Task task) {
@@ -107,15 +118,22 @@ final class ServiceEventWriter {
     /** A deployment has failed; a reason of ours may come as a sentence. */
     Service failed(Service service, String deployment, String why) {
         String reason = why.endsWith(".") ? why : why + ".";
-        return with(service, "(deployment " + deployment + ") deployment failed: " + reason);
+        return with(
+                service,
+                "(deployment " + deployment + ") deployment failed: " + reason,
+                EventDetail.deploymentFailure(deployment, reason));
     }
 
     Service rollingBack(Service service) {
-        return with(service, "rolling back to deployment " + service.primary().id() + ".");
+        String id = service.primary().id();
+        return with(service, "rolling back to deployment " + id + ".", EventDetail.rollback(id));
     }
 
     Service steady(Service service) {
-        return with(service, "has reached a steady state.");
+        return with(
+                service,
+                "has reached a steady state.",
+                EventDetail.of(Action.SERVICE_STEADY_STATE));
     }
 
     /** A task set should have another number of tasks than before. */
@@ -123,7 +141,9 @@ final class ServiceEventWriter {
         return with(
                 service,
                 "updated computedDesiredCount for taskSet %s to %d."
-                        .formatted(set.id(), set.desired()));
+                        .formatted(set.id(), set.desired()),
+                EventDetail.ofTaskSet(
+                        Action.SERVICE_DESIRED_COUNT_UPDATED, set.number(), set.desired()));
     }
 
     /** A task set has what it wants. */
@@ -131,23 +151,36 @@ final class ServiceEventWriter {
         return with(
                 service,
                 "(service %s, taskSet %s) updated state to STEADY_STATE."
-                        .formatted(service.key().name(), set.id()));
+                        .formatted(service.key().name(), set.id()),
+                EventDetail.ofTaskSet(Action.TASKSET_STEADY_STATE, set.number(), null));
     }
 
     void complain(ServiceKey key, String sentence) {
+        complain(key, sentence, null);
+    }
+
+    private void complain(ServiceKey key, String sentence, @Nullable EventDetail detail) {
         if (!edit.service(key).hasSaid(sentence, edit.nowMillis)) {
-            write(key, sentence);
+            write(key, sentence, detail);
         }
     }
 
     void write(ServiceKey key, String sentence) {
-        edit.serviceRows().put(key, with(edit.service(key), sentence));
+        write(key, sentence, null);
+    }
+
+    void write(ServiceKey key, String sentence, @Nullable EventDetail detail) {
+        edit.serviceRows().put(key, with(edit.service(key), sentence, detail));
     }
 
     Service with(Service service, String sentence) {
+        return with(service, sentence, null);
+    }
+
+    private Service with(Service service, String sentence, @Nullable EventDetail detail) {
         // The command's number and a count within it make the id unique without any chance.
         var id = new UUID(edit.sequence << 16 | 0x4000, Long.MIN_VALUE | written++);
-        return service.saying(new Event(id, edit.nowMillis, service.message(sentence)));
+        return service.saying(new Event(id, edit.nowMillis, service.message(sentence), detail));
     }
 
     private static String count(int tasks) {

@@ -4,6 +4,8 @@ import io.gantry.common.model.TaskId;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
 import io.gantry.control.services.ecs.core.reconcile.ZoneBalance;
+import io.gantry.control.services.ecs.core.state.EventDetail;
+import io.gantry.control.services.ecs.core.state.EventDetail.Action;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import java.util.ArrayList;
@@ -47,13 +49,16 @@ final class ZoneDiary {
         }
         Map<String, Integer> zones = zones(before.current());
         balancing.forEach(id -> zones.merge(zone(edit.task(id)), 0, Integer::sum));
-        write("is not AZ balanced with " + text(zones) + ". AZ Rebalancing in progress.");
+        write(
+                "is not AZ balanced with " + text(zones) + ". AZ Rebalancing in progress.",
+                EventDetail.of(Action.SERVICE_REBALANCING_STARTED));
         byZone(balancing)
                 .forEach(
                         (zone, ids) ->
                                 write(
                                         "has started %d tasks in %s to AZ Rebalance: %s."
-                                                .formatted(ids.size(), zone, names(ids))));
+                                                .formatted(ids.size(), zone, names(ids)),
+                                        EventDetail.of(Action.TASKS_STARTED, ids)));
         return Objects.requireNonNullElse(parts.get(false), List.of());
     }
 
@@ -78,21 +83,25 @@ final class ZoneDiary {
                         (zone, ids) ->
                                 write(
                                         "has stopped %d running tasks in %s due to AZ rebalancing: %s."
-                                                .formatted(ids.size(), zone, names(ids))));
+                                                .formatted(ids.size(), zone, names(ids)),
+                                        EventDetail.of(Action.TASKS_STOPPED, ids)));
         var left = new ArrayList<>(before.current());
         left.removeAll(stopped);
         Map<String, Integer> zones = zones(left);
         if (!zones.isEmpty()
                 && Collections.max(zones.values()) - Collections.min(zones.values()) <= 1) {
-            write("is AZ balanced with " + text(zones) + ".");
+            write(
+                    "is AZ balanced with " + text(zones) + ".",
+                    EventDetail.of(Action.SERVICE_REBALANCING_COMPLETED));
         }
         return List.of();
     }
 
-    private void write(String sentence) {
+    private void write(String sentence, EventDetail detail) {
         diary.write(
                 before.service().key(),
-                "service (" + before.service().key().name() + ") " + sentence);
+                "service (" + before.service().key().name() + ") " + sentence,
+                detail);
     }
 
     private Map<String, Integer> zones(List<Task> tasks) {
