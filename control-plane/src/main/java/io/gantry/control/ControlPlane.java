@@ -78,6 +78,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,8 @@ import org.slf4j.LoggerFactory;
 /** A running control-plane node: everything is wired here, top to bottom. */
 public final class ControlPlane implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ControlPlane.class);
+
+    private static final int METRICS_FLUSH_SECONDS = 2;
 
     private final Closing closing;
     private final RaftNode raft;
@@ -325,6 +328,8 @@ public final class ControlPlane implements AutoCloseable {
         closing.on(streams);
         // First of all: until the listener closes, requests are served as by any follower.
         closing.on(raft.handover()::leave);
+        // Before that, while the other nodes can still copy blobs from this one.
+        closing.on(() -> context.metrics().flush().get(METRICS_FLUSH_SECONDS, TimeUnit.SECONDS));
         // Only now, as requests do without it.
         live.join();
         log.atInfo()

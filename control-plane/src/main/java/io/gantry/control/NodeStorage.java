@@ -20,7 +20,9 @@ record NodeStorage(NodeContext.Storage storage, Map<String, OperatorDownload> do
         S3BlobStore.Config s3 = config.storage().s3();
         if (s3 != null) {
             return new NodeStorage(
-                    new NodeContext.Storage(closing.on(new S3BlobStore(s3)), quota), Map.of());
+                    new NodeContext.Storage(
+                            closing.on(new S3BlobStore(s3)), quota, Thread::startVirtualThread),
+                    Map.of());
         }
         // Blobs are refused well before the node would hand over leadership for lack of space.
         var local =
@@ -28,7 +30,10 @@ record NodeStorage(NodeContext.Storage storage, Map<String, OperatorDownload> do
                         config.dataDirectory().resolve("blobs"), 2 * config.minFreeSpace());
         var peers = new BlobPeers(calls, config.node(), local);
         return new NodeStorage(
-                new NodeContext.Storage(new ReplicatedBlobStore(local, peers::others), quota),
+                new NodeContext.Storage(
+                        new ReplicatedBlobStore(local, peers::others),
+                        quota,
+                        Thread::startVirtualThread),
                 peers.downloads());
     }
 }

@@ -154,7 +154,11 @@ class EveryOperationTest {
                                                                 each.getParameterTypes()[0]))
                                 .findFirst()
                                 .orElseThrow();
-                all.add(new Operation(api.signingName() + ':' + name, client, method));
+                all.add(
+                        new Operation(
+                                api.signingName().replace("monitoring", "cloudwatch") + ':' + name,
+                                client,
+                                method));
             }
         }
         return all;

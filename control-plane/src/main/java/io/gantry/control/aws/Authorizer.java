@@ -55,7 +55,9 @@ public final class Authorizer {
                     || permissions.isAuthorizedByHandler(request.getClass())) {
                 return;
             }
-            String action = service + ':' + operation;
+            // CloudWatch's actions are not named after its signing name.
+            String action =
+                    (service.equals("monitoring") ? "cloudwatch" : service) + ':' + operation;
             Denial denial =
                     decide(
                             root -> {

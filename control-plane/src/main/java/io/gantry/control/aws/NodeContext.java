@@ -11,6 +11,7 @@ import io.gantry.control.kernel.blob.MemoryBlobStore;
 import io.gantry.control.kernel.live.LiveStore;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
@@ -67,9 +68,15 @@ public record NodeContext(
      * Where bulk data is kept.
      *
      * @param logQuotaBytes how much of the store the log events of all accounts may take
+     * @param executor runs work that blocks on the store
      */
-    public record Storage(BlobStore blobs, long logQuotaBytes) {
+    public record Storage(BlobStore blobs, long logQuotaBytes, Executor executor) {
         public static final long DEFAULT_LOG_QUOTA_BYTES = 10L << 30;
+
+        /** A store that never blocks, so work on it runs on the caller's thread. */
+        public Storage(BlobStore blobs, long logQuotaBytes) {
+            this(blobs, logQuotaBytes, Runnable::run);
+        }
 
         /** A store on the heap, for tests and the simulator. */
         public static Storage inMemory() {

@@ -128,7 +128,7 @@ public final class ControlNode {
                                 own,
                                 loops,
                                 world.strands(),
-                                NodeContext.Storage.inMemory(),
+                                world.storage(),
                                 Keyring.inMemory()),
                         log.clock(),
                         () -> CompletableFuture.completedFuture(Release.OWN.level()),

@@ -44,6 +44,7 @@ final class LiveBoard {
 
     private final class View implements LiveStore {
         private final String node;
+        private final List<Consumer<MetricBatch>> metricListeners = new ArrayList<>();
         private final Map<WorkerId, Heartbeat> heartbeats = new HashMap<>();
         private final Map<TaskId, Utilisation> utilisations = new HashMap<>();
         private final Map<WorkerId, MachineHealth> healths = new HashMap<>();
@@ -108,6 +109,20 @@ final class LiveBoard {
 
         @Override
         public void subscribeTaken(Consumer<Taken> listener) {}
+
+        @Override
+        public void publish(MetricBatch batch) {
+            reachable(node)
+                    .forEach(
+                            view ->
+                                    view.metricListeners.forEach(
+                                            listener -> listener.accept(batch)));
+        }
+
+        @Override
+        public void subscribeMetrics(Consumer<MetricBatch> listener) {
+            metricListeners.add(listener);
+        }
 
         @Override
         public int nodes() {

@@ -1,5 +1,6 @@
 package io.gantry.simulator.node;
 
+import io.gantry.control.aws.NodeContext;
 import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.ecs.controller.Webhooks;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -27,6 +28,7 @@ public final class World {
     private final Network network;
     private final Group group;
     private final LiveBoard board;
+    private final NodeContext.Storage storage = NodeContext.Storage.inMemory();
     private final Webhooks hooks;
     private final Observer observer;
     private final Map<String, ControlNode> nodes = new TreeMap<>();
@@ -151,6 +153,11 @@ public final class World {
 
     LiveBoard board() {
         return board;
+    }
+
+    /** The object store that all nodes share. */
+    NodeContext.Storage storage() {
+        return storage;
     }
 
     Webhooks hooks() {

@@ -93,6 +93,7 @@ public final class AuditLog implements AutoCloseable {
                 || call.service().isEmpty()
                 || READING.stream().anyMatch(name::startsWith)
                 || name.equals("PutLogEvents")
+                || name.equals("PutMetricData")
                 || (failure == null && REPORTS.contains(name))) {
             return;
         }

@@ -26,10 +26,18 @@ public final class NodeMetrics {
 
         CompletableFuture<List<MetricDataResult>> query(
                 AccountRegion region, List<MetricDataQuery> queries, Instant start, Instant end);
+
+        CompletableFuture<?> flush();
     }
 
     private volatile @Nullable Backend backend;
     private volatile Prometheus prometheus = Prometheus.NONE;
+
+    /** Writes the buffered samples to the object store, before the node stops. */
+    public CompletableFuture<?> flush() {
+        Backend bound = backend;
+        return bound == null ? CompletableFuture.completedFuture(true) : bound.flush();
+    }
 
     public void bind(Prometheus bound) {
         prometheus = bound;
@@ -66,8 +74,9 @@ public final class NodeMetrics {
      * Prometheus} answers a query whose whole expression is {@code PROMQL('…')}.
      *
      * @return the results of the queries whose {@code ReturnData} is not false, with ascending
-     *     timestamps and without empty periods. It fails with an {@code AwsServiceException} for an
-     *     invalid query, and may complete on another thread.
+     *     timestamps and without empty periods. Their status is {@code InternalError} if stored
+     *     samples could not be read. It fails with an {@code AwsServiceException} for an invalid
+     *     query, and may complete on another thread.
      */
     public CompletableFuture<List<MetricDataResult>> query(
             AccountRegion region, List<MetricDataQuery> queries, Instant start, Instant end) {

@@ -39,6 +39,15 @@ public record Statistics(
                 left == null || right == null ? null : left.plus(right));
     }
 
+    /** As {@link #plus}, without the distribution. */
+    public Statistics plusSummary(Statistics other) {
+        return summary(
+                count + other.count,
+                sum + other.sum,
+                Math.min(min, other.min),
+                Math.max(max, other.max));
+    }
+
     /** Null if the distribution is unknown or, as in CloudWatch, a sample is negative. */
     public @Nullable Histogram distribution() {
         return histogram == null && min >= max && min >= 0 ? Histogram.of(min, count) : histogram;

@@ -45,6 +45,7 @@ public final class HazelcastLiveStore implements LiveStore {
     private final MemberTransport transport;
     private final List<Consumer<Notice>> subscribers = new CopyOnWriteArrayList<>();
     private final List<Consumer<Taken>> takers = new CopyOnWriteArrayList<>();
+    private final List<Consumer<MetricBatch>> metricListeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Joined joined;
     private volatile boolean closed;
 
@@ -54,7 +55,8 @@ public final class HazelcastLiveStore implements LiveStore {
             IMap<String, Utilisation> utilisations,
             IMap<String, MachineHealth> healths,
             ITopic<Notice> notices,
-            ITopic<Taken> taken) {}
+            ITopic<Taken> taken,
+            ITopic<MetricBatch> metrics) {}
 
     private HazelcastLiveStore(Config config, String host, NodeTls tls) {
         this.transport = new MemberTransport(tls);
@@ -138,7 +140,8 @@ public final class HazelcastLiveStore implements LiveStore {
                                 hazelcast.getMap("utilisation"),
                                 hazelcast.getMap("health"),
                                 topic(hazelcast, "notice", subscribers),
-                                topic(hazelcast, "taken", takers));
+                                topic(hazelcast, "taken", takers),
+                                topic(hazelcast, "metrics", metricListeners));
                 if (closed) {
                     hazelcast.shutdown();
                 }
@@ -254,6 +257,16 @@ public final class HazelcastLiveStore implements LiveStore {
     @Override
     public void subscribeTaken(Consumer<Taken> listener) {
         takers.add(listener);
+    }
+
+    @Override
+    public void publish(MetricBatch batch) {
+        attempt(store -> store.metrics.publishAsync(batch));
+    }
+
+    @Override
+    public void subscribeMetrics(Consumer<MetricBatch> listener) {
+        metricListeners.add(listener);
     }
 
     @Override

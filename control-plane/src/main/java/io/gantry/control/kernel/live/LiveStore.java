@@ -73,6 +73,14 @@ public interface LiveStore extends AutoCloseable {
         }
     }
 
+    /**
+     * The metric samples that a node recorded within about a second.
+     *
+     * @param origin a node, from its start to its stop
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Batches are sent, never compared.
+    record MetricBatch(String origin, long number, byte[] content) implements Serializable {}
+
     /** Tells of many at once, since thousands of agents are connected to a node. */
     void heartbeats(Map<WorkerId, Heartbeat> seen);
 
@@ -104,6 +112,12 @@ public interface LiveStore extends AutoCloseable {
 
     /** Hears what is told from now on, on a thread that must not be held. */
     void subscribeTaken(Consumer<Taken> listener);
+
+    /** Sends a batch to all nodes without waiting. It may be lost or repeated. */
+    void publish(MetricBatch batch);
+
+    /** Receives batches from now on, on a thread that must not be blocked. */
+    void subscribeMetrics(Consumer<MetricBatch> listener);
 
     /** How many nodes share this store, this one included; 0 while it is not there. */
     int nodes();

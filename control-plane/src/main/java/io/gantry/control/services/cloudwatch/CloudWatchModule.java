@@ -6,14 +6,20 @@ import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.services.cloudwatch.metric.MetricPermissions;
+import io.gantry.control.services.cloudwatch.metric.MetricReads;
+import io.gantry.control.services.cloudwatch.metric.MetricWrites;
+import io.gantry.control.services.cloudwatch.store.MetricStore;
 import java.util.List;
 
 /** Serves CloudWatch. */
 public final class CloudWatchModule implements ServiceModule {
     private final NodeContext node;
+    private final MetricStore store;
 
     public CloudWatchModule(NodeContext node) {
         this.node = node;
+        this.store = MetricStore.start(node);
     }
 
     @Override
@@ -25,12 +31,14 @@ public final class CloudWatchModule implements ServiceModule {
                         "2010-08-01",
                         "http://monitoring.amazonaws.com/doc/2010-08-01/");
         var operations = new Operations(node, api);
+        new MetricWrites(store).serve(operations);
+        new MetricReads(store).serve(operations);
         return List.of(operations.api());
     }
 
     @Override
     public Permissions permissions() {
-        return new Permissions();
+        return MetricPermissions.declare();
     }
 
     @Override

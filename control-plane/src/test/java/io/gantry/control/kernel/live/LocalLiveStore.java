@@ -18,6 +18,7 @@ public final class LocalLiveStore implements LiveStore {
     private final Map<WorkerId, MachineHealth> healths = new ConcurrentHashMap<>();
     private final List<Consumer<Notice>> subscribers = new CopyOnWriteArrayList<>();
     private final List<Consumer<Taken>> takers = new CopyOnWriteArrayList<>();
+    private final List<Consumer<MetricBatch>> metricListeners = new CopyOnWriteArrayList<>();
     private volatile boolean joined = true;
 
     /** Whether the store is there. */
@@ -89,6 +90,18 @@ public final class LocalLiveStore implements LiveStore {
     @Override
     public void subscribeTaken(Consumer<Taken> listener) {
         takers.add(listener);
+    }
+
+    @Override
+    public void publish(MetricBatch batch) {
+        if (joined) {
+            metricListeners.forEach(listener -> listener.accept(batch));
+        }
+    }
+
+    @Override
+    public void subscribeMetrics(Consumer<MetricBatch> listener) {
+        metricListeners.add(listener);
     }
 
     @Override

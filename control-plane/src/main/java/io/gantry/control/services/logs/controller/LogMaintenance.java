@@ -1,6 +1,9 @@
 package io.gantry.control.services.logs.controller;
 
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.blob.BlobSweeper;
+import io.gantry.control.services.logs.core.LogBlobs;
+import io.gantry.control.services.logs.core.LogsState;
 import java.io.IOException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -27,7 +30,14 @@ public final class LogMaintenance implements AutoCloseable {
 
     public LogMaintenance(NodeContext node) {
         this.node = node;
-        this.sweeper = new BlobSweeper(node);
+        this.sweeper =
+                new BlobSweeper(
+                        node,
+                        LogBlobs.IDS,
+                        state ->
+                                state.everywhere()
+                                        .flatMap(region -> region.get(LogsState.SEGMENTS).values())
+                                        .map(segment -> segment.extent().blob()));
     }
 
     /** Runs {@link #compact} and {@link #sweep} periodically. */

@@ -54,7 +54,7 @@ public final class CompactionPlanner {
     private static boolean isDue(List<LogSegment> waiting, long nowMillis) {
         return waiting.size() >= MAX_UNCOMPACTED
                 || rawBytes(waiting) >= TARGET_RAW_BYTES
-                || nowMillis - LogBlobs.createdAtMillis(waiting.getFirst().extent().blob())
+                || nowMillis - LogBlobs.IDS.createdAtMillis(waiting.getFirst().extent().blob())
                         >= MAX_DELAY_MILLIS;
     }
 

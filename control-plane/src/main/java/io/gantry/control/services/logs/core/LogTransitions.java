@@ -102,7 +102,7 @@ public final class LogTransitions {
         if (count == 0) {
             return Reply.DONE;
         }
-        if (!LogBlobs.canCommit(append.extent().blob(), tx.nowMillis())) {
+        if (!LogBlobs.IDS.canCommit(append.extent().blob(), tx.nowMillis())) {
             return LATE;
         }
         Rejected full = validateCapacity(tx, append.extent().length(), append.quotaBytes());
@@ -137,7 +137,7 @@ public final class LogTransitions {
                 || replaced.stream().mapToLong(LogSegment::count).sum() != merged.count()) {
             return new Rejected("OperationAbortedException", "The segments have changed.");
         }
-        if (!LogBlobs.canCommit(merged.extent().blob(), tx.nowMillis())) {
+        if (!LogBlobs.IDS.canCommit(merged.extent().blob(), tx.nowMillis())) {
             return LATE;
         }
         remove(tx, replaced);

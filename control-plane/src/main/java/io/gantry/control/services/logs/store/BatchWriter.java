@@ -34,7 +34,7 @@ public final class BatchWriter {
 
     /** A new blob id. The log's time counts if this node's clock is behind it. */
     public static String newBlobId(NodeContext node) {
-        return LogBlobs.id(
+        return LogBlobs.IDS.id(
                 Math.max(node.clock().nowMillis(), node.replica().state().nowMillis()),
                 node.random().nextLong());
     }

@@ -1,43 +1,44 @@
-package io.gantry.control.services.logs.controller;
+package io.gantry.control.aws.blob;
 
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.core.BlobIds;
 import io.gantry.control.kernel.blob.BlobStore;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.logs.core.LogBlobs;
-import io.gantry.control.services.logs.core.LogsState;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Deletes the blobs that no segment uses, and copies to this node those that it lacks. */
-final class BlobSweeper {
+public final class BlobSweeper {
     private static final Logger log = LoggerFactory.getLogger(BlobSweeper.class);
 
     private final NodeContext node;
     private final BlobStore blobs;
+    private final BlobIds ids;
+    private final Function<State, Stream<String>> used;
 
     /** A blob is deleted in the second sweep that finds it unused, so running reads can finish. */
     private Set<String> unusedBefore = Set.of();
 
-    BlobSweeper(NodeContext node) {
+    public BlobSweeper(NodeContext node, BlobIds ids, Function<State, Stream<String>> used) {
+        this.ids = ids;
+        this.used = used;
         this.node = node;
         this.blobs = node.storage().blobs();
     }
 
-    void sweep() throws IOException {
+    public void sweep() throws IOException {
         State state = node.replica().state();
-        Set<String> missing =
-                state.everywhere()
-                        .flatMap(region -> region.get(LogsState.SEGMENTS).values())
-                        .map(segment -> segment.extent().blob())
-                        .collect(Collectors.toCollection(HashSet::new));
+        Set<String> missing = used.apply(state).collect(Collectors.toCollection(HashSet::new));
         var unused = new HashSet<String>();
-        for (String id : blobs.list(LogBlobs.PREFIX)) {
-            if (!missing.remove(id) && LogBlobs.isId(id)) {
+        for (String id : blobs.list(ids.prefix())) {
+            if (!missing.remove(id) && ids.isId(id)) {
                 unused.add(id);
             }
         }
@@ -49,8 +50,8 @@ final class BlobSweeper {
         boolean logTimeIsBehind = false;
         for (String id : unused) {
             // The time of this state decides, however stale it is: later states have later times.
-            if (LogBlobs.canCommit(id, state.nowMillis())) {
-                logTimeIsBehind |= !LogBlobs.canCommit(id, node.clock().nowMillis());
+            if (ids.canCommit(id, state.nowMillis())) {
+                logTimeIsBehind |= !ids.canCommit(id, node.clock().nowMillis());
             } else if (unusedBefore.contains(id)) {
                 blobs.delete(id);
             }
@@ -77,7 +78,8 @@ final class BlobSweeper {
             log.atInfo()
                     .addKeyValue("missing", missing.size())
                     .addKeyValue("failed", failures)
-                    .log("repaired log blobs");
+                    .addKeyValue("prefix", ids.prefix())
+                    .log("repaired blobs");
         }
     }
 }
