@@ -107,7 +107,9 @@ class EveryOperationTest {
                             builder,
                             field.memberName().equals("ResourceType") ? "hostedzone" : "name");
                 }
+                // With an EndpointId the SDK needs a native library to sign.
                 if (name != null
+                        && !field.memberName().equals("EndpointId")
                         && field.memberName()
                                 .matches(
                                         "(?i)(.*(name|arn|id|identifier)|cluster|service|task|taskDefinition|resource)s?")) {

@@ -13,8 +13,8 @@ import io.gantry.control.services.eventbridge.controller.EcsEventSource;
 import io.gantry.control.services.eventbridge.controller.EventRouter;
 import io.gantry.control.services.eventbridge.controller.InvocationLoop;
 import io.gantry.control.services.eventbridge.controller.RuleTimer;
-import io.gantry.control.services.eventbridge.target.TargetInvoker;
-import io.gantry.control.services.eventbridge.target.TargetValidator;
+import io.gantry.control.services.eventbridge.invoke.TargetInvoker;
+import io.gantry.control.services.eventbridge.invoke.TargetValidator;
 import java.util.List;
 
 /** Serves EventBridge, and invokes the targets of both rules and schedules. */

@@ -7,7 +7,7 @@ import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.ecs.controller.HookTargets;
-import io.gantry.control.services.eventbridge.target.TargetValidator;
+import io.gantry.control.services.eventbridge.invoke.TargetValidator;
 import io.gantry.control.services.scheduler.api.ScheduleApi;
 import io.gantry.control.services.scheduler.api.ScheduleGroupApi;
 import io.gantry.control.services.scheduler.api.SchedulerPermissions;

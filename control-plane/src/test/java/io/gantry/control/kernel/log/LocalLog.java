@@ -20,6 +20,7 @@ public final class LocalLog implements CommandLog, Replica {
     private final Queue<Command> before = new ArrayDeque<>();
     private volatile State state;
     private volatile boolean available = true;
+    private volatile boolean leading = true;
 
     public LocalLog(Clock clock) {
         this(clock, State.EMPTY);
@@ -34,6 +35,11 @@ public final class LocalLog implements CommandLog, Replica {
     /** Whether there is a quorum. */
     public void setAvailable(boolean now) {
         available = now;
+    }
+
+    /** Changes the role without telling the controllers. */
+    public void setLeading(boolean now) {
+        leading = now;
     }
 
     /** Somebody else's command, which gets in before the next one that is submitted. */
@@ -99,7 +105,7 @@ public final class LocalLog implements CommandLog, Replica {
 
     @Override
     public Role role() {
-        return new Role(1, "local", true);
+        return new Role(1, "local", leading);
     }
 
     @Override

@@ -6,14 +6,19 @@ import io.gantry.control.TestNode;
 import io.gantry.control.aws.JsonForm;
 import io.gantry.control.aws.ServiceEvents;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.eventbridge.core.InvocationQueue;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.cloudwatch.model.Dimension;
+import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.eventbridge.model.ConnectionQueryStringParameter;
@@ -122,6 +127,40 @@ final class RulesTest extends EventsFixture {
                 .stream()
                 .map(event -> parse(event.message()).at(pointer).asString())
                 .toList();
+    }
+
+    private double sum(String metric) {
+        Instant now = node.time.now();
+        var query =
+                MetricDataQuery.builder()
+                        .id("m")
+                        .metricStat(
+                                s ->
+                                        s.period(60)
+                                                .stat("Sum")
+                                                .metric(
+                                                        m ->
+                                                                m.namespace("AWS/Events")
+                                                                        .metricName(metric)
+                                                                        .dimensions(
+                                                                                Dimension.builder()
+                                                                                        .name(
+                                                                                                "RuleName")
+                                                                                        .value("r")
+                                                                                        .build())))
+                        .build();
+        var results =
+                node.context
+                        .metrics()
+                        .query(
+                                new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
+                                List.of(query),
+                                now.minusSeconds(3600),
+                                now);
+        pass(1);
+        return results.orTimeout(10, TimeUnit.SECONDS).join().getFirst().values().stream()
+                .mapToDouble(Double::doubleValue)
+                .sum();
     }
 
     private static JsonNode parse(String text) {
@@ -296,6 +335,41 @@ final class RulesTest extends EventsFixture {
     }
 
     @Test
+    void aNewLeaderDeliversWhatTheOldOneLeftAndNothingElse() {
+        rule(json("{'detail':{'startedBy':['me']}}"), webhook().inputPath("$.detail.taskArn"));
+        node.log.setLeading(false);
+        ecs.runTask(r -> r.taskDefinition("job").startedBy("me"));
+        var delivered = new Invocation.Position(node.log.state().sequence(), 0);
+        String left =
+                ecs.runTask(r -> r.taskDefinition("job").startedBy("me"))
+                        .tasks()
+                        .getFirst()
+                        .taskArn();
+        pass(1);
+        assertThat(posts).isEmpty();
+        node.submit(
+                Command.Atomic.of(
+                        List.of(
+                                new InvocationQueue.Enqueue(
+                                        List.of(
+                                                new Invocation(
+                                                        "old",
+                                                        "rule",
+                                                        Target.builder().id("t").build(),
+                                                        null,
+                                                        "{}",
+                                                        delivered,
+                                                        0,
+                                                        0,
+                                                        0))),
+                                new InvocationQueue.EndAttempt("old", 0))));
+        node.log.setLeading(true);
+        pass(1);
+
+        assertThat(posts).extracting(Post::body).containsExactly('"' + left + '"');
+    }
+
+    @Test
     void aServiceActionCarriesItsReason() {
         rule(
                 json("{'detail-type':['ECS Service Action'],'detail':{'eventType':['ERROR']}}"),
@@ -411,6 +485,8 @@ final class RulesTest extends EventsFixture {
         put("shop", "{}");
         pass(60);
         assertThat(posts).hasSize(7);
+        assertThat(sum("FailedInvocations")).isEqualTo(2);
+        assertThat(sum("RetryInvocationAttempts")).isEqualTo(5);
         assertThat(InvocationQueue.isEmpty(node.log.state())).isTrue();
     }
 

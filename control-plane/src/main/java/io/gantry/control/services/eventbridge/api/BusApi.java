@@ -7,7 +7,7 @@ import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.services.eventbridge.target.SdkJson;
+import io.gantry.control.services.eventbridge.invoke.SdkJson;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

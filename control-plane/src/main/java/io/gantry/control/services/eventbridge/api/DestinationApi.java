@@ -10,7 +10,7 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.core.EventBridgeState.DestinationRow;
-import io.gantry.control.services.eventbridge.target.SdkJson;
+import io.gantry.control.services.eventbridge.invoke.SdkJson;
 import java.net.URI;
 import java.util.List;
 import java.util.stream.Stream;

@@ -7,11 +7,10 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.ServiceEvents;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.eventbridge.controller.EventRouter;
-import io.gantry.control.services.eventbridge.controller.EventRouter.Routed;
 import io.gantry.control.services.eventbridge.controller.InvocationMetrics;
+import io.gantry.control.services.eventbridge.controller.Routed;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
-import io.gantry.control.services.eventbridge.core.Invocation;
-import io.gantry.control.services.eventbridge.core.InvocationQueue;
+import io.gantry.control.services.eventbridge.core.InvocationQueue.Enqueue;
 import io.gantry.control.services.eventbridge.pattern.EventJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -31,7 +30,6 @@ record EventApi(EventRouter router) {
     private static final int MAX_ENTRIES = 10;
     private static final int MAX_REQUEST_BYTES = 256 << 10;
     private static final int MAX_DETAIL_TYPE = 128;
-    private static final long MAX_INVOCATION_BYTES = 4L << 20;
 
     void serve(Operations operations) {
         operations
@@ -118,26 +116,22 @@ record EventApi(EventRouter router) {
                                 entry.detailType(),
                                 entry.resources(),
                                 () -> detail));
-        Routed routed = Routed.empty();
+        var routed = new Routed();
         router.route(
                 EventBridgeState.patternRules(
                         context.state(), EventRequests.busName(entry.eventBusName())),
                 event,
-                0,
                 now,
                 routed);
-        if (routed.invocations().stream().mapToLong(Invocation::bytes).sum()
-                > MAX_INVOCATION_BYTES) {
-            return failed(
-                    "LimitExceededException",
-                    "The inputs of all targets of one event may take 4 MiB.");
+        var metrics = new InvocationMetrics(node, context.region());
+        routed.report(metrics);
+        boolean complete = true;
+        List<Enqueue> batches = Enqueue.batches(routed.invocations());
+        for (int i = 0; i < batches.size(); i++) {
+            Reply reply = context.part(part + '/' + i).commit(batches.get(i));
+            complete &= metrics.enqueued(batches.get(i).invocations(), reply).isEmpty();
         }
-        Reply reply =
-                routed.invocations().isEmpty()
-                        ? Reply.DONE
-                        : context.part(part)
-                                .commit(new InvocationQueue.Enqueue(routed.invocations()));
-        return routed.report(new InvocationMetrics(node, context.region()), reply).isEmpty()
+        return complete
                 ? PutEventsResultEntry.builder().eventId(id.toString()).build()
                 : failed("ThrottlingException", "The queue of a target is full.");
     }

@@ -4,7 +4,7 @@ import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.services.eventbridge.controller.EventRouter;
-import io.gantry.control.services.eventbridge.target.TargetValidator;
+import io.gantry.control.services.eventbridge.invoke.TargetValidator;
 
 /** Assembles the operations of EventBridge. */
 public final class EventBridgeApi {

@@ -5,15 +5,14 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Changes;
-import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.api.EventForm;
 import io.gantry.control.services.ecs.core.event.EventDeriver;
 import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.eventbridge.controller.EventRouter.Routed;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.eventbridge.core.InvocationQueue;
+import io.gantry.control.services.eventbridge.core.InvocationQueue.Enqueue;
 import io.gantry.control.services.eventbridge.core.RuleRow;
 import io.gantry.control.services.eventbridge.pattern.EventJson;
 import java.nio.charset.StandardCharsets;
@@ -38,18 +37,13 @@ public final class EcsEventSource implements Replica.Listener {
     private static final Logger log = LoggerFactory.getLogger(EcsEventSource.class);
     private static final int MAX_STATES = 20_000;
     private static final long MAX_PENDING_BYTES = 32L << 20;
-    private static final long MAX_BATCH_BYTES = 256 << 10;
+
     private static final int STATES_PER_TASK = 50;
     private static final Duration PERIOD = Duration.ofMillis(50);
 
     private record Step(State before, State after) {}
 
-    /** What one command caused in one account and region. */
-    private record Pending(AccountRegion region, long sequence, Routed routed) {
-        long bytes() {
-            return routed.invocations().stream().mapToLong(Invocation::bytes).sum();
-        }
-    }
+    private record Pending(AccountRegion region, Invocation invocation) {}
 
     private final NodeContext node;
     private final EventRouter router;
@@ -106,17 +100,22 @@ public final class EcsEventSource implements Replica.Listener {
         var batch = new ArrayList<Step>();
         steps.drainTo(batch, STATES_PER_TASK);
         batch.forEach(this::match);
+        advance();
+        if (!steps.isEmpty() || !pending.isEmpty()) {
+            schedule(steps.isEmpty() ? PERIOD : Duration.ZERO);
+        }
+    }
+
+    /** Forgets what is in the queue and, on the leader, submits more. */
+    private void advance() {
         State state = node.replica().state();
         while (!pending.isEmpty()
-                && pending.getFirst().sequence()
-                        <= InvocationQueue.cursor(state.in(pending.getFirst().region()))) {
-            pendingBytes -= pending.removeFirst().bytes();
+                && InvocationQueue.wasAdded(
+                        state.in(pending.getFirst().region()), pending.getFirst().invocation())) {
+            pendingBytes -= pending.removeFirst().invocation().bytes();
         }
         if (!pending.isEmpty() && !submitting && node.replica().role().leading()) {
             submit();
-        }
-        if (!steps.isEmpty() || !pending.isEmpty()) {
-            schedule(steps.isEmpty() ? PERIOD : Duration.ZERO);
         }
     }
 
@@ -133,7 +132,7 @@ public final class EcsEventSource implements Replica.Listener {
                         return;
                     }
                     var form = new EventForm(state);
-                    Routed routed = Routed.empty();
+                    var routed = new Routed();
                     events.forEach(
                             (id, happening) ->
                                     router.route(
@@ -142,54 +141,59 @@ public final class EcsEventSource implements Replica.Listener {
                                                     new String(
                                                             form.of(id, happening).json(),
                                                             StandardCharsets.UTF_8)),
-                                            after.sequence(),
                                             after.nowMillis(),
                                             routed));
-                    add(
-                            new Pending(
-                                    Check.present(state.realm(), "realm").home(),
-                                    after.sequence(),
-                                    routed));
+                    add(Check.present(state.realm(), "realm").home(), after.sequence(), routed);
                 });
     }
 
-    private void add(Pending next) {
-        if (!next.routed().invocations().isEmpty() && pendingBytes < MAX_PENDING_BYTES) {
-            pending.add(next);
-            pendingBytes += next.bytes();
-        } else if (node.replica().role().leading()) {
-            var metrics = new InvocationMetrics(node, next.region());
-            next.routed().report(metrics, Reply.DONE);
-            next.routed()
-                    .invocations()
-                    .forEach(each -> metrics.dropped(each, "too many events are waiting"));
+    private void add(AccountRegion region, long sequence, Routed routed) {
+        var metrics = new InvocationMetrics(node, region);
+        boolean leading = node.replica().role().leading();
+        if (leading) {
+            routed.report(metrics);
+        }
+        int index = 0;
+        for (Invocation each : routed.invocations()) {
+            var position = new Invocation.Position(sequence, index++);
+            if (pendingBytes < MAX_PENDING_BYTES) {
+                pending.add(new Pending(region, each.at(position)));
+                pendingBytes += each.bytes();
+            } else if (leading) {
+                metrics.dropped(each, "too many events are waiting");
+            }
         }
     }
 
-    /** Submits whole commands, in order and one batch at a time, as the cursor requires. */
+    /** Submits in order and one batch at a time, as the cursor requires. */
     private void submit() {
         AccountRegion region = pending.getFirst().region();
-        Routed batch = Routed.empty();
-        long bytes = 0;
-        for (Pending each : pending) {
-            if (!each.region().equals(region) || bytes > MAX_BATCH_BYTES) {
-                break;
-            }
-            batch.addAll(each.routed());
-            bytes += each.bytes();
-        }
+        Enqueue batch =
+                Enqueue.first(
+                        pending.stream()
+                                .filter(each -> each.region().equals(region))
+                                .map(Pending::invocation)
+                                .iterator());
         submitting = true;
         var _ =
                 node.commands()
                         .within(region)
-                        .submit(new InvocationQueue.Enqueue(batch.invocations()))
+                        .submit(batch)
                         .thenCompose(
                                 committed -> {
-                                    batch.report(
-                                            new InvocationMetrics(node, region), committed.reply());
+                                    new InvocationMetrics(node, region)
+                                            .enqueued(batch.invocations(), committed.reply());
                                     return node.replica().await(committed.index());
                                 })
                         .whenComplete(
-                                (_, _) -> node.loops().leader().run(() -> submitting = false));
+                                (_, failure) ->
+                                        node.loops()
+                                                .leader()
+                                                .after(
+                                                        failure == null ? Duration.ZERO : PERIOD,
+                                                        () -> {
+                                                            submitting = false;
+                                                            advance();
+                                                        }));
     }
 }

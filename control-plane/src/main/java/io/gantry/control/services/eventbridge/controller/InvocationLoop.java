@@ -9,7 +9,7 @@ import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.eventbridge.core.InvocationQueue;
 import io.gantry.control.services.eventbridge.core.RuleRow;
-import io.gantry.control.services.eventbridge.target.TargetInvoker;
+import io.gantry.control.services.eventbridge.invoke.TargetInvoker;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;

@@ -8,7 +8,6 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.services.eventbridge.controller.EventRouter.Routed;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.core.InvocationQueue;
 import io.gantry.control.services.eventbridge.core.RuleRow;
@@ -54,8 +53,8 @@ public final class RuleTimer {
                 Schedule.parse(row.rule().scheduleExpression(), null)
                         .next(now, row.dueAtMillis())
                         .orElse(0);
-        Routed routed = Routed.empty();
-        EventRouter.trigger(
+        var routed = new Routed();
+        routed.trigger(
                 row,
                 EventJson.scheduled(
                         scope.node().ids().uuid(),
@@ -63,9 +62,7 @@ public final class RuleTimer {
                         scope.region(),
                         "aws.events",
                         row.rule().arn()),
-                0,
-                now,
-                routed);
+                now);
         var advance =
                 new ResourceCommands.PutResource(
                         resource.withModel(new RuleRow(row.rule(), row.targets(), next)));
@@ -78,9 +75,9 @@ public final class RuleTimer {
                 .thenAccept(
                         committed -> {
                             if (!(committed.reply() instanceof Reply.Rejection)) {
-                                routed.report(
-                                        new InvocationMetrics(scope.node(), scope.region()),
-                                        committed.reply());
+                                var metrics = new InvocationMetrics(scope.node(), scope.region());
+                                routed.report(metrics);
+                                metrics.enqueued(routed.invocations(), committed.reply());
                             }
                         });
     }

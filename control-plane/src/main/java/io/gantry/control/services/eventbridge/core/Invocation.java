@@ -12,7 +12,7 @@ import software.amazon.awssdk.services.eventbridge.model.Target;
  *
  * @param id a UUID, which is also the token that makes a repeated call take effect once
  * @param sourceArn the rule or schedule
- * @param sequence the number of the command whose event this delivers; 0 for other events
+ * @param position null unless the event is derived from a command
  * @param attempts how many have failed
  */
 public record Invocation(
@@ -21,10 +21,22 @@ public record Invocation(
         Target target,
         @Nullable String configuredBy,
         String input,
-        long sequence,
+        @Nullable Position position,
         long createdAtMillis,
         long dueAtMillis,
         int attempts) {
+    /**
+     * Orders the invocations that all nodes derive from the log.
+     *
+     * @param sequence the number of the command
+     * @param index among the invocations of that command
+     */
+    public record Position(long sequence, int index) {
+        public boolean isAfter(Position other) {
+            return sequence != other.sequence ? sequence > other.sequence : index > other.index;
+        }
+    }
+
     public static final int MAX_RETRIES = 185;
     public static final int MAX_AGE_SECONDS = 86_400;
     private static final long MAX_BACKOFF_MILLIS = 600_000;
@@ -58,7 +70,11 @@ public record Invocation(
 
     /** An estimate of what it takes in the state. */
     public long bytes() {
-        return OVERHEAD_BYTES + input.length();
+        String configured =
+                target.inputTransformer() == null
+                        ? target.input()
+                        : target.inputTransformer().inputTemplate();
+        return OVERHEAD_BYTES + input.length() + (configured == null ? 0 : configured.length());
     }
 
     /** Whether the event is older than the retry policy allows. */
@@ -84,6 +100,19 @@ public record Invocation(
         return Optional.ofNullable(target.retryPolicy()).map(member).orElse(standard);
     }
 
+    public Invocation at(Position where) {
+        return new Invocation(
+                id,
+                sourceArn,
+                target,
+                configuredBy,
+                input,
+                where,
+                createdAtMillis,
+                dueAtMillis,
+                attempts);
+    }
+
     Invocation retriedAt(long millis) {
         return new Invocation(
                 id,
@@ -91,7 +120,7 @@ public record Invocation(
                 target,
                 configuredBy,
                 input,
-                sequence,
+                position,
                 createdAtMillis,
                 millis,
                 attempts + 1);

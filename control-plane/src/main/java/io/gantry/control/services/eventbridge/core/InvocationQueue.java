@@ -8,7 +8,9 @@ import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.eventbridge.core.Invocation.Position;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -17,12 +19,33 @@ import java.util.stream.Stream;
  * The invocations that have not succeeded yet. They are in the state, so they survive a failover.
  */
 public final class InvocationQueue {
-    public static final long MAX_TARGET_BYTES = 16L << 20;
+    private static final long MAX_BATCH_BYTES = 256 << 10;
+    private static final long MAX_TARGET_BYTES = 16L << 20;
     private static final long MAX_REGION_BYTES = 64L << 20;
     private static final String TOTAL = "";
 
-    /** Adds invocations, except those of commands whose events were added before. */
-    public record Enqueue(List<Invocation> invocations) implements Command {}
+    /** Adds invocations, except those whose position was added before. */
+    public record Enqueue(List<Invocation> invocations) implements Command {
+        /** As many of the first invocations as one entry of the log should hold; at least one. */
+        public static Enqueue first(Iterator<Invocation> invocations) {
+            var batch = new ArrayList<Invocation>();
+            long bytes = 0;
+            while (invocations.hasNext() && bytes < MAX_BATCH_BYTES) {
+                batch.add(invocations.next());
+                bytes += batch.getLast().bytes();
+            }
+            return new Enqueue(batch);
+        }
+
+        /** The commands that add all invocations. */
+        public static List<Enqueue> batches(List<Invocation> invocations) {
+            var batches = new ArrayList<Enqueue>();
+            for (Iterator<Invocation> rest = invocations.iterator(); rest.hasNext(); ) {
+                batches.add(first(rest));
+            }
+            return batches;
+        }
+    }
 
     /** The ids of the invocations for which the queue had no room. */
     public record Enqueued(List<String> dropped) implements Reply {}
@@ -33,9 +56,6 @@ public final class InvocationQueue {
     /** The size of the invocations of one target, or of all. */
     record Usage(String target, long bytes) {}
 
-    /** The last command whose events were added; at most one row. */
-    record Cursor(long sequence) {}
-
     private static final Table<String, Invocation> ROWS =
             Table.of("events.invocations", Invocation.class, Invocation::id);
     private static final Table<String, Present> DUE =
@@ -44,8 +64,8 @@ public final class InvocationQueue {
                     row -> row.targetKey() + ' ' + DueIndex.key(row.dueAtMillis(), row.id()));
     private static final Table<String, Usage> USAGE =
             Table.of("events.usage", Usage.class, Usage::target);
-    private static final Table<String, Cursor> CURSOR =
-            Table.of("events.cursor", Cursor.class, _ -> "");
+    private static final Table<String, Position> CURSOR =
+            Table.of("events.cursor", Position.class, _ -> "");
 
     private InvocationQueue() {}
 
@@ -60,10 +80,12 @@ public final class InvocationQueue {
         return view.get(ROWS).size() == 0;
     }
 
-    /** The last command whose events were added. */
-    public static long cursor(View view) {
-        Cursor cursor = view.get(CURSOR, "");
-        return cursor == null ? 0 : cursor.sequence();
+    /** Whether an invocation's position is not after the last one that was added. */
+    public static boolean wasAdded(View view, Invocation invocation) {
+        Position cursor = view.get(CURSOR, "");
+        return cursor != null
+                && invocation.position() != null
+                && !invocation.position().isAfter(cursor);
     }
 
     /** The {@linkplain Invocation#targetKey targets} that have invocations. */
@@ -82,15 +104,14 @@ public final class InvocationQueue {
     }
 
     private static Reply enqueue(Tx tx, Enqueue command) {
-        long cursor = cursor(tx);
+
         var dropped = new ArrayList<String>();
         for (Invocation each : command.invocations()) {
-            if ((each.sequence() != 0 && each.sequence() <= cursor)
-                    || tx.get(ROWS, each.id()) != null) {
+            if (wasAdded(tx, each) || tx.get(ROWS, each.id()) != null) {
                 continue;
             }
-            if (each.sequence() > cursor(tx)) {
-                tx.put(CURSOR, new Cursor(each.sequence()));
+            if (each.position() != null) {
+                tx.put(CURSOR, each.position());
             }
             if (used(tx, each.targetKey()) + each.bytes() > MAX_TARGET_BYTES
                     || used(tx, TOTAL) + each.bytes() > MAX_REGION_BYTES) {

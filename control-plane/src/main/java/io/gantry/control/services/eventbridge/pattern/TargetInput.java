@@ -21,7 +21,7 @@ import tools.jackson.databind.node.StringNode;
  * IllegalArgumentException}s.
  */
 public final class TargetInput {
-    private static final int MAX_LENGTH = 1 << 20;
+    private static final int MAX_LENGTH = 512 << 10;
 
     /** A placeholder, an escaped character or a quote. */
     private static final Pattern TOKEN = Pattern.compile("<([A-Za-z0-9_.-]+)>|\\\\[\\\\\"]|\"");
@@ -87,7 +87,7 @@ public final class TargetInput {
             token.appendReplacement(out, "");
             out.append(value == null ? token.group() : render(value, json, quoted));
             if (out.length() > MAX_LENGTH) {
-                throw new IllegalArgumentException("The transformed input is larger than 1 MiB.");
+                throw new IllegalArgumentException("The transformed input is larger than 512 KiB.");
             }
         }
         return token.appendTail(out).toString();

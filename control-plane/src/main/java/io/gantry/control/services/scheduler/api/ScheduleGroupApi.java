@@ -8,7 +8,7 @@ import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.eventbridge.api.EventRequests;
-import io.gantry.control.services.eventbridge.target.SdkJson;
+import io.gantry.control.services.eventbridge.invoke.SdkJson;
 import io.gantry.control.services.scheduler.core.SchedulerState;
 import java.time.Instant;
 import java.util.ArrayList;

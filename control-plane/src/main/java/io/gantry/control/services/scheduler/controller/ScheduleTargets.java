@@ -2,8 +2,8 @@ package io.gantry.control.services.scheduler.controller;
 
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.eventbridge.core.Invocation;
+import io.gantry.control.services.eventbridge.invoke.SdkJson;
 import io.gantry.control.services.eventbridge.pattern.EventJson;
-import io.gantry.control.services.eventbridge.target.SdkJson;
 import io.gantry.control.services.scheduler.core.ScheduleRow;
 import java.util.UUID;
 import software.amazon.awssdk.services.eventbridge.model.PutEventsRequest;
@@ -86,7 +86,7 @@ public final class ScheduleTargets {
                 target.build(),
                 row.configuredBy(),
                 input,
-                0,
+                null,
                 nowMillis,
                 nowMillis,
                 0);

@@ -1,4 +1,4 @@
-package io.gantry.control.services.eventbridge.target;
+package io.gantry.control.services.eventbridge.invoke;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeCalls;

@@ -1,4 +1,4 @@
-package io.gantry.control.services.eventbridge.target;
+package io.gantry.control.services.eventbridge.invoke;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
@@ -23,6 +23,9 @@ public record TargetValidator(HookTargets functions) {
                 && kind != TargetKind.OPERATION
                 && !arn.region().equals(region.region())) {
             throw new IllegalArgumentException("The target " + arn + " is in another region.");
+        }
+        if (kind == TargetKind.LOG_GROUP && !arn.resource().matches("log-group:[^:]+(:\\*)?")) {
+            throw new IllegalArgumentException(arn + " is not the ARN of a log group.");
         }
         if ((kind == TargetKind.ECS_TASK) != (target.ecsParameters() != null)) {
             throw new IllegalArgumentException(

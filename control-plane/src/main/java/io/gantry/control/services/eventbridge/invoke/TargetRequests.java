@@ -1,4 +1,4 @@
-package io.gantry.control.services.eventbridge.target;
+package io.gantry.control.services.eventbridge.invoke;
 
 import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.eventbridge.pattern.EventJson;

@@ -1,5 +1,5 @@
 /** Validates and invokes the targets of rules and schedules. */
 @NullMarked
-package io.gantry.control.services.eventbridge.target;
+package io.gantry.control.services.eventbridge.invoke;
 
 import org.jspecify.annotations.NullMarked;

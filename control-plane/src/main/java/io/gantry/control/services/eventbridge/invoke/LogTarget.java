@@ -1,4 +1,4 @@
-package io.gantry.control.services.eventbridge.target;
+package io.gantry.control.services.eventbridge.invoke;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
