@@ -6,6 +6,7 @@ import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.services.cloudwatch.dashboard.DashboardApi;
 import io.gantry.control.services.cloudwatch.metric.MetricPermissions;
 import io.gantry.control.services.cloudwatch.metric.MetricReads;
 import io.gantry.control.services.cloudwatch.metric.MetricWrites;
@@ -31,6 +32,7 @@ public final class CloudWatchModule implements ServiceModule {
                         "2010-08-01",
                         "http://monitoring.amazonaws.com/doc/2010-08-01/");
         var operations = new Operations(node, api);
+        DashboardApi.serve(Operations.global(node, api));
         new MetricWrites(store).serve(operations);
         new MetricReads(store).serve(operations);
         return List.of(operations.api());
@@ -38,7 +40,7 @@ public final class CloudWatchModule implements ServiceModule {
 
     @Override
     public Permissions permissions() {
-        return MetricPermissions.declare();
+        return MetricPermissions.declare().include(DashboardApi.permissions());
     }
 
     @Override

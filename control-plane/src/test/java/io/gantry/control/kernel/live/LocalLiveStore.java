@@ -21,6 +21,13 @@ public final class LocalLiveStore implements LiveStore {
     private final List<Consumer<MetricBatch>> metricListeners = new CopyOnWriteArrayList<>();
     private volatile boolean joined = true;
 
+    private volatile int nodes = 1;
+
+    /** How many nodes the store claims to have. */
+    public void setNodes(int count) {
+        nodes = count;
+    }
+
     /** Whether the store is there. */
     public void setJoined(boolean now) {
         joined = now;
@@ -106,7 +113,7 @@ public final class LocalLiveStore implements LiveStore {
 
     @Override
     public int nodes() {
-        return joined ? 1 : 0;
+        return joined ? nodes : 0;
     }
 
     @Override

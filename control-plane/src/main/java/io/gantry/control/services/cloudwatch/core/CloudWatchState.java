@@ -8,6 +8,7 @@ public final class CloudWatchState {
     private CloudWatchState() {}
 
     public static void declare(Schema.Builder schema) {
+        Dashboard.TYPE.declare(schema);
         MetricSegments.declare(schema);
         Alarms.declare(schema);
     }

@@ -46,7 +46,8 @@ public final class EventIngestion {
                 EventBatch.of(request.logEvents(), Retention.of(state, stream.group(), now), now);
         List<LogEvent> events = batch.accepted();
         long offset = offset(context, batch);
-        if (stream.duplicates(offset, events.size()) < events.size()) {
+        int duplicates = stream.duplicates(offset, events.size());
+        if (duplicates < events.size()) {
             SegmentCodec.Encoded encoded = SegmentCodec.encode(events);
             throwIfRejected(
                     LogTransitions.validateCapacity(state, encoded.bytes().length, quotaBytes));
@@ -63,6 +64,7 @@ public final class EventIngestion {
                                             events.getLast().timestampMillis(),
                                             write(encoded),
                                             quotaBytes)));
+            MetricFilters.apply(context, stream.group(), events.subList(duplicates, events.size()));
         }
         return PutLogEventsResponse.builder()
                 .nextSequenceToken(Long.toString(stream.nextSequence() + events.size()))

@@ -2,10 +2,12 @@ package io.gantry.control.services.logs.api;
 
 import static io.gantry.control.services.logs.core.LogsState.METRIC_FILTERS;
 
+import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.logs.core.LogsState;
+import io.gantry.control.services.logs.store.LogEvent;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +21,9 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.MetricTransformation
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutMetricFilterRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutMetricFilterResponse;
 
-/** Stores metric filters. They publish nothing, because there is no CloudWatch Metrics service. */
+/** Serves metric filters, and applies them to new events. */
 public final class MetricFilters {
+    private static final int MAX_FILTERS_PER_GROUP = 100;
     private static final int MAX_DIMENSIONS = 3;
     private static final int MAX_DIMENSION_LENGTH = 255;
 
@@ -48,7 +51,18 @@ public final class MetricFilters {
                         .fieldSelectionCriteria(request.fieldSelectionCriteria())
                         .emitSystemFieldDimensions(request.emitSystemFieldDimensions())
                         .build();
+        try {
+            var _ = new FilterMetric(filter, context.region());
+        } catch (IllegalArgumentException invalid) {
+            throw LogRequests.invalid("Invalid metric transformation: " + invalid.getMessage());
+        }
         var filters = context.resources(METRIC_FILTERS);
+        if (filters.find(id) == null
+                && filters.list(request.logGroupName() + ':').count() >= MAX_FILTERS_PER_GROUP) {
+            throw AwsErrors.of(
+                    "LimitExceededException",
+                    "A log group can have " + MAX_FILTERS_PER_GROUP + " metric filters.");
+        }
         filters.put(
                 () -> {
                     var old = filters.find(id);
@@ -63,8 +77,21 @@ public final class MetricFilters {
         return PutMetricFilterResponse.builder().build();
     }
 
+    /** Records the samples that a group's filters derive from events. */
+    static void apply(RequestContext context, String group, List<LogEvent> events) {
+        context.resources(METRIC_FILTERS)
+                .list(group + ':')
+                .forEach(
+                        row ->
+                                new FilterMetric(row.model(), context.region())
+                                        .record(events, context.node().metrics()));
+    }
+
     private static void validate(PutMetricFilterRequest request) {
         var _ = LogRequests.pattern(request.filterPattern());
+        if (request.metricTransformations().getFirst().metricNamespace().startsWith("AWS/")) {
+            throw LogRequests.invalid("Namespaces that begin with AWS/ are reserved.");
+        }
         Map<String, String> dimensions = request.metricTransformations().getFirst().dimensions();
         List<String> system = request.emitSystemFieldDimensions();
         if (dimensions.size() + system.size() > MAX_DIMENSIONS

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 final class Conditions {
     private static final int MAX_DEPTH = 32;
     private static final List<String> OPERATORS = List.of("!=", "<=", ">=", "=", "<", ">");
-    private static final Pattern NUMBER =
+    static final Pattern NUMBER =
             Pattern.compile("[-+]?(\\d++(\\.\\d*+)?|\\.\\d++)([eE][-+]?\\d++)?");
 
     private Conditions() {}

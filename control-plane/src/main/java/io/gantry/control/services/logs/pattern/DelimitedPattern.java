@@ -2,13 +2,16 @@ package io.gantry.control.services.logs.pattern;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A pattern for space-delimited events, such as {@code [ip, ..., status = 4*, bytes > 1000]}. */
 final class DelimitedPattern implements Predicate<String> {
     private static final String NAME_DELIMITERS = "=!<>,]()&|";
 
-    private record Field(boolean ellipsis, Predicate<String> condition) {}
+    private record Field(boolean ellipsis, List<String> names, Predicate<String> condition) {}
 
     private final List<Field> fields;
 
@@ -28,20 +31,20 @@ final class DelimitedPattern implements Predicate<String> {
         }
         var fields = new ArrayList<Field>();
         do {
+            var names = new ArrayList<String>();
             fields.add(
                     in.accept("...")
-                            ? new Field(true, _ -> true)
-                            : new Field(false, condition(in)));
+                            ? new Field(true, List.of(), _ -> true)
+                            : new Field(false, names, condition(in, names)));
         } while (in.accept(","));
         in.expect("]");
         return new DelimitedPattern(fields);
     }
 
-    private static Predicate<String> condition(PatternScanner in) {
+    private static Predicate<String> condition(PatternScanner in, List<String> names) {
         if (in.peek(",") || in.peek("]")) {
             return _ -> true;
         }
-        var names = new ArrayList<String>();
         return Conditions.expression(
                 in,
                 () -> {
@@ -55,9 +58,32 @@ final class DelimitedPattern implements Predicate<String> {
                 });
     }
 
-    /** Wildcard matching: on a mismatch, the latest ellipsis takes one more value. */
+    /** A function from a message to the value of the field {@code $name}. */
+    Function<String, @Nullable String> field(String reference) {
+        int index =
+                IntStream.range(0, fields.size())
+                        .filter(
+                                i ->
+                                        fields.get(i).names().stream()
+                                                .anyMatch(name -> reference.equals("$" + name)))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new IllegalArgumentException(
+                                                "the filter pattern has no field " + reference));
+        return message -> {
+            var matched = new String[fields.size()];
+            return match(message, matched) ? matched[index] : null;
+        };
+    }
+
     @Override
     public boolean test(String message) {
+        return match(message, new String[fields.size()]);
+    }
+
+    /** Wildcard matching: on a mismatch, the latest ellipsis takes one more value. */
+    private boolean match(String message, String[] matched) {
         List<String> values = split(message.strip());
         int field = 0;
         int value = 0;
@@ -69,8 +95,7 @@ final class DelimitedPattern implements Predicate<String> {
                 retryValue = value;
             } else if (field < fields.size()
                     && fields.get(field).condition().test(values.get(value))) {
-                field++;
-                value++;
+                matched[field++] = values.get(value++);
             } else if (retryField >= 0) {
                 field = retryField;
                 value = ++retryValue;

@@ -1,7 +1,9 @@
 package io.gantry.control.services.logs.pattern;
 
 import java.util.ArrayList;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a filter pattern into a test of messages.
@@ -27,6 +29,29 @@ public final class FilterPattern {
             throw in.error("expected the end of the pattern");
         }
         return test;
+    }
+
+    /**
+     * Parses a reference to a field of the messages that a pattern matches: {@code $.a.b} for a
+     * JSON pattern, {@code $name} for a space-delimited one.
+     *
+     * @return a function from a message to the field's text, or to null if it has no such field
+     * @throws IllegalArgumentException if the pattern cannot have that field
+     */
+    public static Function<String, @Nullable String> field(String pattern, String reference) {
+        var in = new PatternScanner(pattern);
+        if (in.accept("{")) {
+            return JsonPattern.field(new PatternScanner(reference));
+        }
+        if (in.accept("[") && DelimitedPattern.parse(in) instanceof DelimitedPattern delimited) {
+            return delimited.field(reference);
+        }
+        throw new IllegalArgumentException(
+                reference + " needs a JSON or space-delimited filter pattern");
+    }
+
+    public static boolean isNumber(String text) {
+        return Conditions.NUMBER.matcher(text).matches();
     }
 
     private static Predicate<String> terms(PatternScanner in) {

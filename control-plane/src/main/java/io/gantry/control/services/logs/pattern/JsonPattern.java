@@ -2,9 +2,11 @@ package io.gantry.control.services.logs.pattern;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -21,14 +23,31 @@ final class JsonPattern {
     static Predicate<String> parse(PatternScanner in) {
         Predicate<JsonNode> condition = Conditions.expression(in, () -> condition(in));
         in.expect("}");
-        return message -> {
-            int start = message.indexOf('{');
-            try {
-                return start >= 0 && condition.test(JSON.readTree(message.substring(start)));
-            } catch (JacksonException | NumberFormatException notJson) {
-                return false;
-            }
-        };
+        return message -> read(message, condition::test, false);
+    }
+
+    /** Parses a selector into a function from a message to the first scalar that it selects. */
+    static Function<String, @Nullable String> field(PatternScanner in) {
+        List<Function<JsonNode, Stream<JsonNode>>> path = selector(in);
+        if (!in.atEnd()) {
+            throw in.error("expected the end of the selector");
+        }
+        Function<JsonNode, Optional<String>> first =
+                root ->
+                        select(root, path).stream()
+                                .filter(scalar(_ -> true))
+                                .findFirst()
+                                .map(JsonNode::asString);
+        return message -> read(message, first, Optional.<String>empty()).orElse(null);
+    }
+
+    private static <T> T read(String message, Function<JsonNode, T> function, T ifNotJson) {
+        int start = message.indexOf('{');
+        try {
+            return start < 0 ? ifNotJson : function.apply(JSON.readTree(message.substring(start)));
+        } catch (JacksonException | NumberFormatException notJson) {
+            return ifNotJson;
+        }
     }
 
     private static Predicate<JsonNode> condition(PatternScanner in) {
