@@ -1,0 +1,18 @@
+import js from "@eslint/js";
+import hooks from "eslint-plugin-react-hooks";
+import ts from "typescript-eslint";
+
+export default ts.config(
+    { ignores: ["target"] },
+    js.configs.recommended,
+    ts.configs.recommended,
+    hooks.configs["recommended-latest"],
+    {
+        rules: {
+            "no-restricted-syntax": [
+                "error",
+                { selector: "JSXAttribute[name.name='dangerouslySetInnerHTML']", message: "Users' text stays text." },
+            ],
+        },
+    },
+);

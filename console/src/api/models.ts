@@ -1,0 +1,50 @@
+// The AWS SDK supplies types only: none of its code is in the bundle.
+import type { ApplicationAutoScaling } from "@aws-sdk/client-application-auto-scaling";
+import type { CloudWatch } from "@aws-sdk/client-cloudwatch";
+import type { CloudWatchLogs } from "@aws-sdk/client-cloudwatch-logs";
+import type { CodeDeploy } from "@aws-sdk/client-codedeploy";
+import type { EC2 } from "@aws-sdk/client-ec2";
+import type { ECS } from "@aws-sdk/client-ecs";
+import type { ElasticLoadBalancingV2 } from "@aws-sdk/client-elastic-load-balancing-v2";
+import type { EventBridge } from "@aws-sdk/client-eventbridge";
+import type { IAM } from "@aws-sdk/client-iam";
+import type { Scheduler } from "@aws-sdk/client-scheduler";
+import type { SecretsManager } from "@aws-sdk/client-secrets-manager";
+import type { ServiceDiscovery } from "@aws-sdk/client-servicediscovery";
+import type { SSM } from "@aws-sdk/client-ssm";
+
+/** The services by signing name. */
+interface Clients {
+    "application-autoscaling": ApplicationAutoScaling;
+    codedeploy: CodeDeploy;
+    ec2: EC2;
+    ecs: ECS;
+    elasticloadbalancing: ElasticLoadBalancingV2;
+    events: EventBridge;
+    iam: IAM;
+    logs: CloudWatchLogs;
+    monitoring: CloudWatch;
+    scheduler: Scheduler;
+    secretsmanager: SecretsManager;
+    servicediscovery: ServiceDiscovery;
+    ssm: SSM;
+}
+
+/** A model as JSON carries it: times in seconds since the epoch, blobs in Base64. */
+export type Wire<T> = T extends Date
+    ? number
+    : T extends Uint8Array
+      ? string
+      : T extends object
+        ? { [K in keyof T]: Wire<T[K]> }
+        : T;
+
+export type ServiceName = keyof Clients;
+export type Operation<S extends ServiceName> = keyof Clients[S] & string;
+
+type Signature<M> = M extends (input: infer I, options: never, done: (error: never, output?: infer O) => void) => void
+    ? { input: Wire<I>; output: Wire<Omit<O, "$metadata">> }
+    : never;
+
+export type Input<S extends ServiceName, O extends Operation<S>> = Signature<Clients[S][O]>["input"];
+export type Output<S extends ServiceName, O extends Operation<S>> = Signature<Clients[S][O]>["output"];

@@ -1,0 +1,16 @@
+/** The last part of an ARN, such as a task's id or `family:revision`. */
+export function shortName(arn: string | undefined): string {
+    return arn?.slice(arn.lastIndexOf("/") + 1) ?? "";
+}
+
+/** Builds a path within the console, encoding each value. */
+export function path(parts: TemplateStringsArray, ...values: (string | number | undefined)[]): string {
+    return String.raw({ raw: parts }, ...values.map((value) => encodeURIComponent(value ?? "")));
+}
+
+/** A length of time in its largest unit. */
+export function duration(seconds: number): string {
+    if (seconds < 60) return `${Math.round(seconds)} s`;
+    if (seconds < 3_600) return `${Math.round(seconds / 60)} min`;
+    return seconds < 172_800 ? `${Math.round(seconds / 3_600)} h` : `${Math.round(seconds / 86_400)} d`;
+}

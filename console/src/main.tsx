@@ -1,0 +1,29 @@
+import "@mantine/core/styles.css";
+import "./style.css";
+import { createTheme, MantineProvider } from "@mantine/core";
+import { QueryClientProvider } from "@tanstack/react-query";
+import { createRoot } from "react-dom/client";
+import { Router } from "wouter";
+import { queries } from "./api/queries";
+import { Layout } from "./shell/Layout";
+
+const theme = createTheme({
+    primaryColor: "indigo",
+    primaryShade: 8,
+    defaultRadius: "md",
+    respectReducedMotion: true,
+    headings: {
+        fontWeight: "600",
+        sizes: { h1: { fontSize: "1.5rem" }, h2: { fontSize: "1rem" }, h3: { fontSize: "0.875rem" } },
+    },
+});
+
+createRoot(document.getElementById("root")!).render(
+    <MantineProvider theme={theme} defaultColorScheme="auto">
+        <QueryClientProvider client={queries}>
+            <Router base="/console">
+                <Layout />
+            </Router>
+        </QueryClientProvider>
+    </MantineProvider>,
+);

@@ -1,0 +1,46 @@
+import {
+    BellRing,
+    Boxes,
+    CalendarClock,
+    FileJson,
+    Gauge,
+    KeyRound,
+    Layers,
+    Network,
+    ScrollText,
+    Server,
+    ShieldCheck,
+    Split,
+    TextSearch,
+    type LucideIcon,
+} from "lucide-react";
+import { lazy, type ComponentType } from "react";
+
+export const NAVIGATION: Record<string, [label: string, path: string, icon: LucideIcon][]> = {
+    Run: [
+        ["Overview", "/", Gauge],
+        ["Clusters", "/clusters", Boxes],
+        ["Services", "/services", Layers],
+        ["Task definitions", "/definitions", FileJson],
+        ["Schedules", "/schedules", CalendarClock],
+        ["Workers", "/workers", Server],
+    ],
+    Connect: [
+        ["Load balancers", "/balancers", Split],
+        ["Networks", "/networks", Network],
+    ],
+    Observe: [
+        ["Logs", "/logs", TextSearch],
+        ["Alarms", "/alarms", BellRing],
+        ["Audit log", "/audit", ScrollText],
+    ],
+    Secure: [
+        ["Secrets", "/secrets", KeyRound],
+        ["Roles", "/roles", ShieldCheck],
+    ],
+};
+
+/** Each page is loaded when it is first opened. */
+export const PAGES: Record<string, ComponentType> = {
+    "/clusters": lazy(() => import("../pages/clusters/Clusters")),
+};

@@ -1,0 +1,16 @@
+export default {
+    base: "/console/",
+    build: {
+        outDir: "target/classes/console",
+        emptyOutDir: true,
+        assetsInlineLimit: 0,
+        reportCompressedSize: false,
+        chunkSizeWarningLimit: 800,
+        rollupOptions: {
+            onwarn(warning, warn) {
+                // "use client" of React libraries means nothing without server rendering.
+                if (!["MODULE_LEVEL_DIRECTIVE", "SOURCEMAP_ERROR"].includes(warning.code)) warn(warning);
+            },
+        },
+    },
+};
