@@ -54,9 +54,12 @@ final class ServicesExample {
         terraform =
                 new Terraform(EXAMPLES.resolve("services").toString(), provider, REGION, directory);
         // The load balancer's address is not known yet, so the certificate has the whole pool.
+        String pool =
+                Files.readString(shared.gantry.home().resolve("conf/w1.yaml"))
+                        .replaceFirst("(?s).*\nbalancer-range: ([0-9.]+)0/24.*", "$1");
         String addresses =
                 IntStream.range(1, 255)
-                        .mapToObj(n -> "IP:127.77.0." + n)
+                        .mapToObj(n -> "IP:" + pool + n)
                         .collect(Collectors.joining(","));
         shared.run(
                 REGION,
