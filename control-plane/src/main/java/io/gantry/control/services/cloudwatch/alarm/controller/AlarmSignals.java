@@ -71,12 +71,10 @@ public final class AlarmSignals {
         }
         AlarmQuery query = AlarmQuery.of(alarm);
         Instant end = AlarmQuery.end(scope.node().clock().nowMillis());
-        return scope.node()
-                .metrics()
-                .query(scope.region(), query.queries(), query.start(end), end)
+        return EvaluationLoop.read(scope, query, end)
                 .thenApply(
-                        results ->
-                                query.samples(results.getFirst(), end).stream()
+                        result ->
+                                query.samples(result, end).stream()
                                         .limit(
                                                 Objects.requireNonNullElse(
                                                         alarm.evaluationPeriods(), 1))

@@ -27,7 +27,10 @@ public record AlarmRow(
             long sinceMillis,
             long sequence,
             boolean manual) {
-        public static Status initial(long nowMillis) {
+        /** The same state, which the next evaluation may change. */
+Status automatic() { return new Status(state, previous, reason, data, sinceMillis, sequence, false); }
+
+public static Status initial(long nowMillis) {
             return new Status(
                     AlarmState.INSUFFICIENT_DATA,
                     AlarmState.INSUFFICIENT_DATA,
