@@ -16,6 +16,7 @@ import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.acm.AcmModule;
 import io.gantry.control.services.acm.core.AcmState;
 import io.gantry.control.services.cloudwatch.CloudWatchModule;
+import io.gantry.control.services.cloudwatch.alarm.AlarmModule;
 import io.gantry.control.services.cloudwatch.core.CloudWatchState;
 import io.gantry.control.services.codedeploy.CodeDeployModule;
 import io.gantry.control.services.codedeploy.core.DeployState;
@@ -34,6 +35,7 @@ import io.gantry.control.services.elb.ElbModule;
 import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.eventbridge.EventBridgeModule;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
+import io.gantry.control.services.eventbridge.pattern.EventPattern;
 import io.gantry.control.services.iam.IamModule;
 import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.core.IamState;
@@ -47,6 +49,9 @@ import io.gantry.control.services.secretsmanager.SecretsManagerModule;
 import io.gantry.control.services.secretsmanager.core.SecretsState;
 import io.gantry.control.services.servicediscovery.CloudMapModule;
 import io.gantry.control.services.servicediscovery.core.CloudMapState;
+import io.gantry.control.services.sns.SnsModule;
+import io.gantry.control.services.sns.core.SnsSettings;
+import io.gantry.control.services.sns.core.SnsState;
 import io.gantry.control.services.ssm.SsmModule;
 import io.gantry.control.services.ssm.core.SsmState;
 import io.gantry.control.services.sts.StsModule;
@@ -74,6 +79,7 @@ public final class Modules implements Schema.Source {
         CloudMapState.declare(schema);
         Route53State.declare(schema);
         CloudWatchState.declare(schema);
+        SnsState.declare(schema);
         EventBridgeState.declare(schema);
         SchedulerState.declare(schema);
         JoinGrant.declare(schema);
@@ -104,6 +110,13 @@ public final class Modules implements Schema.Source {
                         ecs.settings().hooks(),
                         new Authorizer(node.replica(), node.clock(), principals())),
                 new SchedulerModule(node, ecs.settings().hooks()),
+                new AlarmModule(node),
+                new SnsModule(
+                        node,
+                        new SnsSettings(
+                                ecs.settings().endpoints().api(),
+                                ecs.settings().hooks()::address,
+                                policy -> EventPattern.parse(policy)::matches)),
                 new SsmModule(node),
                 new IamModule(node),
                 new SecretsManagerModule(node),

@@ -9,6 +9,7 @@ import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import software.amazon.awssdk.core.SdkPojo;
 
 /** Registers the handlers of one service. Handlers run on virtual threads and may block. */
@@ -66,6 +67,24 @@ public final class Operations {
                         LogAccess.writing(target, CallTokens.ofSensitive(name, caller)));
     }
 
+    /**
+     * Serves an operation that needs no signature; its handler must authenticate the request before
+     * it writes.
+     */
+    public <Q extends SdkPojo> Operations writesUnsigned(
+            Class<Q> type,
+            Function<Q, AccountRegion> regionOf,
+            BiFunction<RequestContext, Q, ? extends SdkPojo> handler) {
+        api.open(
+                type,
+                (caller, request) -> {
+                    AccountRegion region = regionOf.apply(request);
+                    LogAccess log = LogAccess.writing(target(foundedState(caller), region), null);
+                    return handler.apply(new RequestContext(node, caller, region, log), request);
+                });
+        return this;
+    }
+
     private String nameOf(Class<?> request) {
         return api.signingName() + ':' + request.getSimpleName();
     }
@@ -87,13 +106,7 @@ public final class Operations {
                         String home = Check.present(root.realm(), "realm").region();
                         region = new AccountRegion(home, region.account());
                     }
-                    LogAccess.Target target =
-                            root.isHome(region)
-                                    ? target(node.commands(), node.replica())
-                                    : target(
-                                            node.commands().within(region),
-                                            node.replica().in(region));
-                    LogAccess log = access.open(target, caller, request);
+                    LogAccess log = access.open(target(root, region), caller, request);
                     return handler.apply(new RequestContext(node, caller, region, log), request);
                 });
         return this;
@@ -108,6 +121,12 @@ public final class Operations {
             throw AwsErrors.unavailable("The installation has not been founded yet.");
         }
         return state;
+    }
+
+    private LogAccess.Target target(State root, AccountRegion region) {
+        return root.isHome(region)
+                ? target(node.commands(), node.replica())
+                : target(node.commands().within(region), node.replica().in(region));
     }
 
     private LogAccess.Target target(CommandLog log, Replica replica) {

@@ -9,6 +9,9 @@ import software.amazon.awssdk.services.ecs.model.ContainerOverride;
 import software.amazon.awssdk.services.ecs.model.DockerVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.FirelensConfiguration;
 import software.amazon.awssdk.services.ecs.model.LogConfiguration;
+import software.amazon.awssdk.services.sns.model.ConfirmSubscriptionRequest;
+import software.amazon.awssdk.services.sns.model.PublishRequest;
+import software.amazon.awssdk.services.sns.model.SubscribeRequest;
 import software.amazon.awssdk.services.ssm.model.ResumeSessionResponse;
 import software.amazon.awssdk.services.ssm.model.StartSessionResponse;
 import software.amazon.awssdk.services.sts.model.Credentials;
@@ -21,15 +24,18 @@ final class Redaction {
 
     /** Members that carry secrets whatever the model says. Names of variables and options stay. */
     private static final Map<Class<?>, String> BY_TYPE =
-            Map.of(
-                    Credentials.class, "SessionToken",
-                    StartSessionResponse.class, "TokenValue",
-                    ResumeSessionResponse.class, "TokenValue",
-                    ContainerDefinition.class, "environment",
-                    ContainerOverride.class, "environment",
-                    LogConfiguration.class, "options",
-                    FirelensConfiguration.class, "options",
-                    DockerVolumeConfiguration.class, "driverOpts");
+            Map.ofEntries(
+                    Map.entry(ConfirmSubscriptionRequest.class, "Token"),
+                    Map.entry(SubscribeRequest.class, "Endpoint"),
+                    Map.entry(PublishRequest.class, "Message"),
+                    Map.entry(Credentials.class, "SessionToken"),
+                    Map.entry(StartSessionResponse.class, "TokenValue"),
+                    Map.entry(ResumeSessionResponse.class, "TokenValue"),
+                    Map.entry(ContainerDefinition.class, "environment"),
+                    Map.entry(ContainerOverride.class, "environment"),
+                    Map.entry(LogConfiguration.class, "options"),
+                    Map.entry(FirelensConfiguration.class, "options"),
+                    Map.entry(DockerVolumeConfiguration.class, "driverOpts"));
 
     private Redaction() {}
 

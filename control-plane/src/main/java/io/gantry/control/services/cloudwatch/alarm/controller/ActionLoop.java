@@ -1,13 +1,28 @@
 package io.gantry.control.services.cloudwatch.alarm.controller;
 
-import io.gantry.control.services.cloudwatch.alarm.core.*;
-import io.gantry.control.kernel.state.Table;
-import io.gantry.control.kernel.state.Reply;
-import io.gantry.control.kernel.state.Command;
-import io.gantry.control.kernel.state.State;
-import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.Reply.Rejected;
-import software.amazon.awssdk.services.sns.model.PublishRequest;import software.amazon.awssdk.services.sns.model.PublishResponse;
+import io.gantry.control.aws.NodeCalls;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.aws.ServiceEvents;
+import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.services.cloudwatch.alarm.core.AlarmCommands;
+import io.gantry.control.services.cloudwatch.alarm.core.AlarmMessages;
+import io.gantry.control.services.cloudwatch.alarm.core.AlarmRow;
+import io.gantry.control.services.cloudwatch.alarm.core.Alarms;
+import io.gantry.control.services.cloudwatch.alarm.core.Composites;
+import io.gantry.control.services.cloudwatch.alarm.core.PendingAction;
+import io.gantry.control.services.iam.auth.ServiceRoles;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.sns.model.PublishRequest;
+import software.amazon.awssdk.services.sns.model.PublishResponse;
 
 /** Sends the pending notifications of one account and region, each at least once. */
 public final class ActionLoop {
@@ -18,7 +33,14 @@ public final class ActionLoop {
     private ActionLoop() {}
 
     public static Controller controller(NodeContext node) {
-        return new RegionLoop(node, new RegionLoop.Job(node.loops().leader(), Duration.ofMillis(500), state -> state.get(PendingAction.TABLE).size() > 0, false, () -> ActionLoop::run));
+        return new RegionLoop(
+                node,
+                new RegionLoop.Job(
+                        node.loops().leader(),
+                        Duration.ofMillis(500),
+                        state -> state.get(PendingAction.TABLE).size() > 0,
+                        false,
+                        () -> ActionLoop::run));
     }
 
     /** Takes only the oldest action of each alarm and target, which keeps their order. */
@@ -27,35 +49,81 @@ public final class ActionLoop {
         var seen = new HashSet<String>();
         var calls = new ArrayList<CompletableFuture<?>>();
         for (PendingAction action : scope.state().get(PendingAction.TABLE).values().toList()) {
-            if (calls.size() == MAX_CALLS || !seen.add(action.alarm().name() + '\n' + action.target())) {
+            if (calls.size() == MAX_CALLS
+                    || !seen.add(action.alarm().name() + '\n' + action.target())) {
                 continue;
             }
             AlarmRow current = Alarms.find(scope.state(), action.alarm().name());
-            boolean suppressible = action.alarm().composite() != null && action.alarm().composite().actionsSuppressor() != null;
+            boolean suppressible =
+                    action.alarm().composite() != null
+                            && action.alarm().composite().actionsSuppressor() != null;
             if (action.target() == null) {
-                scope.node().calls().events().publish(new ServiceEvents.Event(scope.region(), "aws.cloudwatch", "CloudWatch Alarm State Change", List.of(action.alarm().arn()), () -> AlarmMessages.event(action.alarm(), action.previous())));
+                scope.node()
+                        .calls()
+                        .events()
+                        .publish(
+                                new ServiceEvents.Event(
+                                        scope.region(),
+                                        "aws.cloudwatch",
+                                        "CloudWatch Alarm State Change",
+                                        List.of(action.alarm().arn()),
+                                        () ->
+                                                AlarmMessages.event(
+                                                        action.alarm(), action.previous())));
                 calls.add(complete(scope, action, null));
-            } else if (suppressible && (current == null || current.status().sequence() != action.alarm().status().sequence())) {
-                calls.add(complete(scope, action, "The action was suppressed until the state changed again."));
-            } else if (current == null || Composites.suppression(scope.state(), current, now) == null) {
+            } else if (suppressible
+                    && (current == null
+                            || current.status().sequence() != action.alarm().status().sequence())) {
+                calls.add(
+                        complete(
+                                scope,
+                                action,
+                                "The action was suppressed until the state changed again."));
+            } else if (current == null
+                    || Composites.suppression(scope.state(), current, now) == null) {
                 calls.add(publish(scope, action, now));
             }
         }
         return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
     }
 
-    private static CompletableFuture<?> publish(RegionLoop.Scope scope, PendingAction action, long now) {
+    private static CompletableFuture<?> publish(
+            RegionLoop.Scope scope, PendingAction action, long now) {
         AlarmRow alarm = action.alarm();
-        PublishRequest request = PublishRequest.builder().topicArn(action.target()).subject(AlarmMessages.subject(alarm, scope.region())).message(AlarmMessages.notification(alarm, scope.region())).build();
-        String token = UUID.nameUUIDFromBytes(action.id().getBytes(StandardCharsets.UTF_8)).toString();
-        return scope.node().calls().call(ROLES.ofAccount(scope.region()), request, PublishResponse.class, token)
+        PublishRequest request =
+                PublishRequest.builder()
+                        .topicArn(action.target())
+                        .subject(AlarmMessages.subject(alarm, scope.region()))
+                        .message(AlarmMessages.notification(alarm, scope.region()))
+                        .build();
+        String token =
+                UUID.nameUUIDFromBytes(action.id().getBytes(StandardCharsets.UTF_8)).toString();
+        return scope.node()
+                .calls()
+                .call(ROLES.ofAccount(scope.region()), request, PublishResponse.class, token)
                 .handle((_, failure) -> Optional.ofNullable(failure).map(NodeCalls::error))
-                .thenCompose(error -> error.filter(NodeCalls::isRetryable).isPresent() && now < alarm.status().sinceMillis() + MAX_RETRY_TIME.toMillis()
-                        ? CompletableFuture.completedFuture(false)
-                        : complete(scope, action, error.map(each -> each.awsErrorDetails().errorMessage()).orElse(null)));
+                .thenCompose(
+                        error ->
+                                error.filter(NodeCalls::isRetryable).isPresent()
+                                                && now
+                                                        < alarm.status().sinceMillis()
+                                                                + MAX_RETRY_TIME.toMillis()
+                                        ? CompletableFuture.completedFuture(false)
+                                        : complete(
+                                                scope,
+                                                action,
+                                                error.map(
+                                                                each ->
+                                                                        each.awsErrorDetails()
+                                                                                .errorMessage())
+                                                        .orElse(null)));
     }
 
-    private static CompletableFuture<Boolean> complete(RegionLoop.Scope scope, PendingAction action, @Nullable String error) {
-        return scope.commands().submit(new AlarmCommands.CompleteAction(action.id(), error)).thenCompose(committed -> scope.node().replica().await(committed.index())).thenApply(_ -> true);
+    private static CompletableFuture<Boolean> complete(
+            RegionLoop.Scope scope, PendingAction action, @Nullable String error) {
+        return scope.commands()
+                .submit(new AlarmCommands.CompleteAction(action.id(), error))
+                .thenCompose(committed -> scope.node().replica().await(committed.index()))
+                .thenApply(_ -> true);
     }
 }

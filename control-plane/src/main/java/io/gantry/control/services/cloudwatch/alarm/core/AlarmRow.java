@@ -28,9 +28,11 @@ public record AlarmRow(
             long sequence,
             boolean manual) {
         /** The same state, which the next evaluation may change. */
-Status automatic() { return new Status(state, previous, reason, data, sinceMillis, sequence, false); }
+        Status automatic() {
+            return new Status(state, previous, reason, data, sinceMillis, sequence, false);
+        }
 
-public static Status initial(long nowMillis) {
+        public static Status initial(long nowMillis) {
             return new Status(
                     AlarmState.INSUFFICIENT_DATA,
                     AlarmState.INSUFFICIENT_DATA,

@@ -1,6 +1,13 @@
 package io.gantry.control.services.cloudwatch.alarm.core;
 
-import java.util.regex.Pattern;import java.util.regex.Matcher;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The rule of a composite alarm.
@@ -12,7 +19,8 @@ public record AlarmRule(List<String> children, Predicate<Function<String, AlarmS
     private static final int MAX_CHILDREN = 100;
     private static final int MAX_ELEMENTS = 500;
     private static final int MAX_DEPTH = 100;
-    private static final Pattern ALARM_ARN = Pattern.compile("arn:[^:]+:cloudwatch:[^:]*:[^:]*:alarm:(.+)", Pattern.DOTALL);
+    private static final Pattern ALARM_ARN =
+            Pattern.compile("arn:[^:]+:cloudwatch:[^:]*:[^:]*:alarm:(.+)", Pattern.DOTALL);
 
     /** Throws {@link IllegalArgumentException} with a message for the user. */
     public static AlarmRule parse(String text) {
@@ -56,9 +64,14 @@ public record AlarmRule(List<String> children, Predicate<Function<String, AlarmS
         }
 
         private Predicate<Function<String, AlarmState>> unary() {
-            require(++depth <= MAX_DEPTH, "the rule is nested more than " + MAX_DEPTH + " levels deep");
-            require(++elements <= MAX_ELEMENTS, "the rule has more than " + MAX_ELEMENTS + " elements");
-            Predicate<Function<String, AlarmState>> result = accept("NOT") ? unary().negate() : primary();
+            require(
+                    ++depth <= MAX_DEPTH,
+                    "the rule is nested more than " + MAX_DEPTH + " levels deep");
+            require(
+                    ++elements <= MAX_ELEMENTS,
+                    "the rule has more than " + MAX_ELEMENTS + " elements");
+            Predicate<Function<String, AlarmState>> result =
+                    accept("NOT") ? unary().negate() : primary();
             depth--;
             return result;
         }
@@ -100,7 +113,9 @@ public record AlarmRule(List<String> children, Predicate<Function<String, AlarmS
             int number = Integer.parseInt(amount.replace("%", ""));
             int needed = amount.endsWith("%") ? Math.ceilDiv(number * names.size(), 100) : number;
             require(needed <= names.size(), "AT_LEAST needs more alarms than it lists");
-            return states -> names.stream().filter(name -> (states.apply(name) == state) != negated).count() >= needed;
+            return states ->
+                    names.stream().filter(name -> (states.apply(name) == state) != negated).count()
+                            >= needed;
         }
 
         private AlarmState state() {
@@ -113,11 +128,14 @@ public record AlarmRule(List<String> children, Predicate<Function<String, AlarmS
         }
 
         private String name(String terminators) {
-            String given = accept("\"") ? quoted('"') : accept("'") ? quoted('\'') : until(terminators);
+            String given =
+                    accept("\"") ? quoted('"') : accept("'") ? quoted('\'') : until(terminators);
             require(!given.isEmpty(), "expected the name of an alarm");
             String name = nameOf(given);
             children.add(name);
-            require(children.size() <= MAX_CHILDREN, "the rule has more than " + MAX_CHILDREN + " alarms");
+            require(
+                    children.size() <= MAX_CHILDREN,
+                    "the rule has more than " + MAX_CHILDREN + " alarms");
             return name;
         }
 
@@ -150,7 +168,8 @@ public record AlarmRule(List<String> children, Predicate<Function<String, AlarmS
         }
 
         private boolean accept(String token) {
-            boolean found = !atEnd() && text.regionMatches(true, position, token, 0, token.length());
+            boolean found =
+                    !atEnd() && text.regionMatches(true, position, token, 0, token.length());
             position += found ? token.length() : 0;
             return found;
         }
@@ -166,7 +185,8 @@ public record AlarmRule(List<String> children, Predicate<Function<String, AlarmS
         }
 
         private IllegalArgumentException error(String message) {
-            return new IllegalArgumentException("Error in AlarmRule at character %d: %s.".formatted(position + 1, message));
+            return new IllegalArgumentException(
+                    "Error in AlarmRule at character %d: %s.".formatted(position + 1, message));
         }
     }
 }

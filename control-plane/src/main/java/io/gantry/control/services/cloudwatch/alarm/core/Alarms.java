@@ -48,7 +48,9 @@ public final class Alarms {
     private Alarms() {}
 
     public static void declare(Schema.Builder schema) {
-        TYPE.declare(schema); AlarmCommands.declare(schema); AlarmHistory.declare(schema);
+        TYPE.declare(schema);
+        AlarmCommands.declare(schema);
+        AlarmHistory.declare(schema);
     }
 
     public static boolean isScalingPolicy(String action) {

@@ -1,0 +1,97 @@
+package io.gantry.control.services.sns.api;
+
+import static io.gantry.control.services.sns.api.SnsRequests.require;
+
+import io.gantry.control.services.sns.core.DeliveryPolicy;
+import io.gantry.control.services.sns.core.SnsJson;
+import io.gantry.control.services.sns.core.SnsSettings;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Validates and changes the attributes of topics and subscriptions. An empty value removes one. */
+final class Attributes {
+    private static final int MAX_LENGTH = 30_720;
+
+    private Attributes() {}
+
+    static Map<String, String> ofTopic(Map<String, String> old, Map<String, String> changes) {
+        return merge(
+                old,
+                changes,
+                (name, value) -> {
+                    switch (name) {
+                        case "Policy" -> SnsJson.object(value);
+                        case "DeliveryPolicy" -> DeliveryPolicy.of(Map.of(name, value), Map.of());
+                        case "DisplayName", "SignatureVersion", "TracingConfig" -> {}
+                        case "FifoTopic", "ContentBasedDeduplication" ->
+                                require(
+                                        value.equals("false"),
+                                        "Gantry does not support FIFO topics");
+                        case "KmsMasterKeyId", "ArchivePolicy", "FifoThroughputScope" ->
+                                throw SnsRequests.invalid("Gantry does not support " + name);
+                        default ->
+                                require(
+                                        name.matches(
+                                                "(HTTP|Firehose|Lambda|Application|SQS)(SuccessFeedback(RoleArn|SampleRate)|FailureFeedbackRoleArn)"),
+                                        "AttributeName " + name);
+                    }
+                });
+    }
+
+    static Map<String, String> ofSubscription(
+            SnsSettings settings, Map<String, String> old, Map<String, String> changes) {
+        return merge(
+                old,
+                changes,
+                (name, value) -> {
+                    switch (name) {
+                        case "RawMessageDelivery" ->
+                                require(
+                                        value.matches("(?i)true|false"),
+                                        "RawMessageDelivery must be true or false");
+                        case "DeliveryPolicy" -> DeliveryPolicy.of(Map.of(), Map.of(name, value));
+                        case "FilterPolicy" -> {
+                            var _ = Publisher.filter(settings, value);
+                        }
+                        case "FilterPolicyScope" ->
+                                require(
+                                        value.matches("MessageAttributes|MessageBody"),
+                                        "FilterPolicyScope must be MessageAttributes or MessageBody");
+                        case "RedrivePolicy", "ReplayPolicy", "SubscriptionRoleArn" ->
+                                throw SnsRequests.invalid("Gantry does not support " + name);
+                        default -> throw SnsRequests.invalid("AttributeName " + name);
+                    }
+                });
+    }
+
+    static Map<String, String> one(String name, @Nullable String value) {
+        return Map.of(name, Objects.requireNonNullElse(value, ""));
+    }
+
+    private static Map<String, String> merge(
+            Map<String, String> old,
+            Map<String, String> changes,
+            BiConsumer<String, String> validator) {
+        var merged = new TreeMap<>(old);
+        changes.forEach(
+                (name, value) -> {
+                    if (value == null || value.isEmpty()) {
+                        merged.remove(name);
+                        return;
+                    }
+                    require(
+                            value.length() <= MAX_LENGTH,
+                            "%s is longer than %d characters".formatted(name, MAX_LENGTH));
+                    try {
+                        validator.accept(name, value);
+                    } catch (IllegalArgumentException malformed) {
+                        throw SnsRequests.invalid(name + ": " + malformed.getMessage());
+                    }
+                    merged.put(name, value);
+                });
+        return merged;
+    }
+}

@@ -1,0 +1,151 @@
+package io.gantry.control.services.sns.controller;
+
+import io.gantry.common.check.Check;
+import io.gantry.control.aws.NodeCalls;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.aws.metric.MetricId;
+import io.gantry.control.aws.metric.Statistics;
+import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.services.sns.core.Deliveries;
+import io.gantry.control.services.sns.core.Deliveries.Delivery;
+import io.gantry.control.services.sns.core.DeliveryPolicy;
+import io.gantry.control.services.sns.core.Envelope;
+import io.gantry.control.services.sns.core.SnsSettings;
+import io.gantry.control.services.sns.core.SnsState;
+import io.gantry.control.services.sns.core.SubscriptionRow;
+import io.gantry.control.services.sns.core.TopicRow;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
+
+/**
+ * Posts the messages of one account and region to their subscribers. A slow subscriber delays no
+ * other.
+ */
+public final class DeliveryLoop implements RegionLoop.Step {
+    private static final Logger log = LoggerFactory.getLogger(DeliveryLoop.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final int MAX_CALLS_PER_SUBSCRIPTION = 8;
+    private static final int MAX_CALLS = 128;
+
+    private final SnsSettings settings;
+    private final Set<String> running = new HashSet<>();
+
+    private DeliveryLoop(SnsSettings settings) {
+        this.settings = settings;
+    }
+
+    public static Controller controller(NodeContext node, SnsSettings settings) {
+        return new RegionLoop(
+                node,
+                new RegionLoop.Job(
+                        node.loops().leader(),
+                        Duration.ofMillis(500),
+                        Deliveries::exist,
+                        true,
+                        () -> new DeliveryLoop(settings)));
+    }
+
+    @Override
+    public CompletableFuture<?> run(RegionLoop.Scope scope) {
+        NodeContext node = scope.node();
+        for (Delivery delivery :
+                Deliveries.due(
+                        scope.state(), node.clock().nowMillis(), MAX_CALLS_PER_SUBSCRIPTION)) {
+            if (running.size() < MAX_CALLS && running.add(delivery.key())) {
+                var _ =
+                        attempt(scope, delivery)
+                                .thenCompose(
+                                        retryAt ->
+                                                scope.commands()
+                                                        .submit(
+                                                                new Deliveries.EndAttempt(
+                                                                        delivery.key(), retryAt)))
+                                .thenCompose(ended -> node.replica().await(ended.index()))
+                                .whenComplete(
+                                        (_, _) ->
+                                                node.loops()
+                                                        .leader()
+                                                        .run(() -> running.remove(delivery.key())));
+            }
+        }
+        return CompletableFuture.completedFuture(running.size());
+    }
+
+    /** Completes with the time of the next attempt; 0 for none. */
+    private CompletableFuture<Long> attempt(RegionLoop.Scope scope, Delivery delivery) {
+        Resource<SubscriptionRow> row =
+                SnsState.SUBSCRIPTIONS.find(scope.state(), delivery.subscription());
+        if (row == null) {
+            return CompletableFuture.completedFuture(0L);
+        }
+        SubscriptionRow subscription = row.model();
+        Resource<TopicRow> topic =
+                Check.present(
+                        SnsState.TOPICS.find(
+                                scope.state(), ResourceType.idOf(row.references().getFirst())),
+                        row.id());
+        DeliveryPolicy policy =
+                DeliveryPolicy.of(topic.model().attributes(), subscription.attributes());
+        Envelope envelope =
+                Envelope.of(
+                        subscription, delivery.message(), policy.contentType(), settings.apiUrl());
+        URI target =
+                subscription.isHttp()
+                        ? URI.create(subscription.endpoint())
+                        : settings.functions().apply(subscription.endpoint());
+        CompletableFuture<NodeCalls.Response> call =
+                target == null
+                        ? CompletableFuture.failedFuture(
+                                new IOException("the setting functions does not name the function"))
+                        : scope.node()
+                                .calls()
+                                .post(target, envelope.headers(), envelope.body(), TIMEOUT);
+        return call.handle(
+                (response, failure) -> {
+                    long now = scope.node().clock().nowMillis();
+                    boolean retryable =
+                            failure != null || response.status() >= 500 || response.status() == 429;
+                    if (retryable && delivery.failures() < policy.delays().size()) {
+                        return now + 1_000L * policy.delays().get(delivery.failures());
+                    }
+                    boolean delivered = failure == null && response.status() < 300;
+                    if (!delivered) {
+                        log.atWarn()
+                                .addKeyValue("subscription", subscription.arn())
+                                .addKeyValue(
+                                        "cause",
+                                        failure == null
+                                                ? "status " + response.status()
+                                                : failure.toString())
+                                .log("an SNS message was not delivered");
+                    }
+                    if (!delivery.message().confirmation()) {
+                        scope.node()
+                                .metrics()
+                                .record(
+                                        scope.region(),
+                                        MetricId.of(
+                                                "AWS/SNS",
+                                                delivered
+                                                        ? "NumberOfNotificationsDelivered"
+                                                        : "NumberOfNotificationsFailed",
+                                                "TopicName",
+                                                topic.id()),
+                                        StandardUnit.COUNT,
+                                        now,
+                                        Statistics.of(1));
+                    }
+                    return 0L;
+                });
+    }
+}

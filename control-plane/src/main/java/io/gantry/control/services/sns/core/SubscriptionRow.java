@@ -1,0 +1,47 @@
+package io.gantry.control.services.sns.core;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A subscription with the attributes that its owner set.
+ *
+ * @param token confirms it; known only to its endpoint
+ */
+public record SubscriptionRow(
+        String arn,
+        String protocol,
+        String endpoint,
+        Map<String, String> attributes,
+        String token,
+        boolean confirmed) {
+    public SubscriptionRow {
+        attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
+    }
+
+    public String topicArn() {
+        return arn.substring(0, arn.lastIndexOf(':'));
+    }
+
+    public boolean isHttp() {
+        return protocol.startsWith("http");
+    }
+
+    public boolean isRaw() {
+        return Boolean.parseBoolean(attributes.get("RawMessageDelivery"));
+    }
+
+    /** The endpoint without the password that a URL may contain. */
+    public String maskedEndpoint() {
+        return isHttp() ? endpoint.replaceFirst("^([^/]*//[^/:@]*):[^/@]*@", "$1:****@") : endpoint;
+    }
+
+    public SubscriptionRow withAttributes(Map<String, String> changed) {
+        return new SubscriptionRow(arn, protocol, endpoint, changed, token, confirmed);
+    }
+
+    public SubscriptionRow asConfirmed() {
+        return new SubscriptionRow(arn, protocol, endpoint, attributes, token, true);
+    }
+}
