@@ -51,6 +51,17 @@ data-dir: /var/lib/gantry/control-plane
 # New load balancers get names in this domain. The same on all nodes.
 #dns-domain: gantry.example.com
 
+# Where Auto Scaling groups get machines: exec runs your script, none has no machines. The same on
+# all nodes. See docs/cluster-autoscaling.md.
+#machine-provider: exec
+#machine-script: /etc/gantry/machine.sh
+#machine-script-timeout: 5m
+#machine-join-timeout: 10m
+#max-machines: 100
+
+# The home of the installation, for the provider local. "gantry up" sets it for its nodes.
+#local-home: ~/.gantry
+
 # The key pair that may do everything. If it is there when the cluster is founded, it is read
 # ([default], aws_access_key_id = ..., aws_secret_access_key = ...); every node writes it otherwise.
 #root-credentials: /var/lib/gantry/control-plane/root-credentials

@@ -43,6 +43,7 @@ import io.gantry.control.kernel.raft.RaftNode;
 import io.gantry.control.kernel.raft.Release;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.machines.ProgramProvider;
 import io.gantry.control.metrics.Metrics;
 import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.operator.OperatorCall;
@@ -183,6 +184,15 @@ public final class ControlPlane implements AutoCloseable {
                                 config.prometheus().accounts(),
                                 prometheus::post));
         closing.on(new LogMaintenance(context)).start();
+        var joinCalls =
+                new JoinCalls(
+                        raft,
+                        commands,
+                        raft.membership(),
+                        tls,
+                        config.tls().statusToken(),
+                        clock,
+                        random);
         NodeLogic logic =
                 NodeLogic.start(
                         context,
@@ -199,7 +209,8 @@ public final class ControlPlane implements AutoCloseable {
                                         endpoints(config.publicUrl()),
                                         new HttpWebhooks(outbound),
                                         new HookTargets(config.functions()),
-                                        config.iam() == ControlPlaneConfig.Iam.STRICT),
+                                        config.iam() == ControlPlaneConfig.Iam.STRICT,
+                                        ProgramProvider.of(config.machines(), joinCalls)),
                                 address -> outbound.get(address, Duration.ofSeconds(5)),
                                 tls,
                                 config.dnsDomain()));
@@ -261,16 +272,7 @@ public final class ControlPlane implements AutoCloseable {
                 operatorCalls(raft, peerClient, commands, ids, random);
         operatorCalls.putAll(new FaultCalls(raft, commands, apis, random).byName());
         operatorCalls.putAll(new SecretsKeyCalls(context).byName());
-        operatorCalls.putAll(
-                new JoinCalls(
-                                raft,
-                                commands,
-                                raft.membership(),
-                                tls,
-                                config.tls().statusToken(),
-                                clock,
-                                random)
-                        .byName());
+        operatorCalls.putAll(joinCalls.byName());
         operatorCalls.put(
                 "rotate-root-key",
                 new SensitiveCall(

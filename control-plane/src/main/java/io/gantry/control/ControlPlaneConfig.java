@@ -4,6 +4,7 @@ import io.gantry.common.config.Amount;
 import io.gantry.common.config.Settings;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.machines.MachinesConfig;
 import io.gantry.control.services.ecs.core.gate.Throttling;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import java.net.URI;
@@ -66,6 +67,7 @@ public record ControlPlaneConfig(
         StorageConfig storage,
         LimitsConfig limits,
         PrometheusConfig prometheus,
+        MachinesConfig machines,
         TlsConfig tls) {
     private static final Duration SHORTEST_RETENTION = Duration.ofHours(1);
     private static final Duration LONGEST_RETENTION = Duration.ofDays(30);
@@ -285,6 +287,7 @@ public record ControlPlaneConfig(
                 StorageConfig.from(settings),
                 LimitsConfig.from(settings),
                 PrometheusConfig.from(settings, account),
+                MachinesConfig.from(settings),
                 TlsConfig.from(settings));
     }
 

@@ -15,6 +15,9 @@ import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.acm.AcmModule;
 import io.gantry.control.services.acm.core.AcmState;
+import io.gantry.control.services.autoscaling.AutoScalingModule;
+import io.gantry.control.services.autoscaling.controller.MachineProvider;
+import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.cloudwatch.CloudWatchModule;
 import io.gantry.control.services.cloudwatch.alarm.AlarmModule;
 import io.gantry.control.services.cloudwatch.core.CloudWatchState;
@@ -28,6 +31,7 @@ import io.gantry.control.services.ecs.api.instance.Ec2Instances;
 import io.gantry.control.services.ecs.api.instance.InstancePorts;
 import io.gantry.control.services.ecs.auth.ExecutionRoleLifetime;
 import io.gantry.control.services.ecs.auth.TaskPrincipals;
+import io.gantry.control.services.ecs.core.scaling.GroupWorkers;
 import io.gantry.control.services.ecs.core.transition.EcsState;
 import io.gantry.control.services.ecs.workerauth.WorkerAuthorization;
 import io.gantry.control.services.ecs.workerauth.WorkerPrincipals;
@@ -83,12 +87,14 @@ public final class Modules implements Schema.Source {
         EventBridgeState.declare(schema);
         SchedulerState.declare(schema);
         JoinGrant.declare(schema);
+        AutoScalingState.declare(schema);
     }
 
     /** Creates the services of a node. */
     public static List<ServiceModule> of(
             NodeContext node,
             EcsModule ecs,
+            MachineProvider machines,
             DocumentFetcher documents,
             NodeTls tls,
             @Nullable String dnsDomain) {
@@ -102,6 +108,8 @@ public final class Modules implements Schema.Source {
                 new Ec2Module(node, new Ec2Instances()),
                 new ElbModule(node, new InstancePorts(), dnsDomain),
                 new AcmModule(node, tls),
+                new AutoScalingModule(
+                        node, machines, (state, group) -> GroupWorkers.of(state, group).statuses()),
                 new Route53Module(node, ZoneUpdates.SOURCES),
                 new CloudMapModule(node),
                 new CloudWatchModule(node),

@@ -61,7 +61,13 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
             Choices choices) {
         var ecs = new EcsModule(node, choices.ecs());
         List<ServiceModule> modules =
-                Modules.of(node, ecs, choices.documents(), choices.tls(), choices.dnsDomain());
+                Modules.of(
+                        node,
+                        ecs,
+                        choices.ecs().machines(),
+                        choices.documents(),
+                        choices.tls(),
+                        choices.dnsDomain());
         CommandLog commands = node.commands();
         Timers leader = node.loops().leader();
         new ControllerRunner(

@@ -23,6 +23,7 @@ import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.services.autoscaling.controller.MachineProvider;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.HookTargets;
@@ -85,6 +86,16 @@ public final class TestNode {
 
     /** The same with a domain for the names of load balancers. */
     public TestNode(State state, NodeContext.Storage storage, String dnsDomain) {
+        this(state, storage, dnsDomain, MachineProvider.NONE);
+    }
+
+    /** A node whose Auto Scaling groups get machines. */
+    public TestNode(State state, MachineProvider machines) {
+        this(state, NodeContext.Storage.inMemory(), null, machines);
+    }
+
+    private TestNode(
+            State state, NodeContext.Storage storage, String dnsDomain, MachineProvider machines) {
         log = new LocalLog(time, state);
         var random = new Random(1 + state.sequence());
         context =
@@ -107,7 +118,9 @@ public final class TestNode {
                 new EcsModule.Settings(
                         new FixedEndpoints(),
                         (_, _) -> new CompletableFuture<>(),
-                        new HookTargets(Map.of()));
+                        new HookTargets(Map.of()),
+                        false,
+                        machines);
         logic =
                 NodeLogic.start(
                         context,

@@ -62,6 +62,8 @@ final class DownCommand implements Callable<Integer> {
                         : "processes of tasks";
         progress.done("%d %s removed".formatted(tasks, what));
         end(Kind.CONTROL_PLANE, supervisor, installation, progress);
+        // After the nodes, which would replace them.
+        new LocalMachines(installation, supervisor).stopAll();
         leftovers.removeNetworks();
     }
 

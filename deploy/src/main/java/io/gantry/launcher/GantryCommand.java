@@ -45,7 +45,8 @@ import picocli.CommandLine.ParseResult;
             TransferLeadershipCommand.class,
             VersionCommand.class,
             ControlPlaneCommand.class,
-            WorkerCommand.class
+            WorkerCommand.class,
+            LocalMachineCommand.class
         })
 final class GantryCommand implements Runnable {
 

@@ -30,9 +30,15 @@ final class Leftovers {
     private static final Pattern AGENT_ID = Pattern.compile("\"agentId\"\\s*:\\s*\"([^\"]+)\"");
 
     private final Installation installation;
+    private final List<Member> workers;
 
     Leftovers(Installation installation) {
+        this(installation, installation.workerMembers());
+    }
+
+    Leftovers(Installation installation, List<Member> workers) {
         this.installation = installation;
+        this.workers = workers;
     }
 
     /** Ends them; tells how many there were. */
@@ -42,7 +48,7 @@ final class Leftovers {
 
     /** Stops the processes that serve the workers' load balancers. */
     void stopDataPlanes() {
-        for (Member worker : installation.workerMembers()) {
+        for (Member worker : workers) {
             try {
                 new DataPlaneProcess(installation.layout().data(worker)).stop();
             } catch (IOException | InterruptedException failure) {
@@ -55,7 +61,7 @@ final class Leftovers {
 
     /** Stops the workers' guard processes, once their tasks are gone. */
     void stopGuards() {
-        for (Member worker : installation.workerMembers()) {
+        for (Member worker : workers) {
             try {
                 FileFence.release(installation.layout().data(worker).resolve("fence"));
             } catch (IOException failure) {
@@ -68,7 +74,7 @@ final class Leftovers {
 
     /** Removes the workers' network namespaces, devices and packet filter rules. */
     void removeNetworks() {
-        for (Member worker : installation.workerMembers()) {
+        for (Member worker : workers) {
             try {
                 DataPlane.remove(Installation.tunnelPort(worker));
             } catch (IOException failure) {
@@ -82,10 +88,7 @@ final class Leftovers {
 
     /** The ids by which the workers mark their containers. */
     List<String> agents() {
-        return installation.workerMembers().stream()
-                .map(this::agentId)
-                .flatMap(Stream::ofNullable)
-                .toList();
+        return workers.stream().map(this::agentId).flatMap(Stream::ofNullable).toList();
     }
 
     private int removeContainers() {
@@ -184,8 +187,7 @@ final class Leftovers {
 
     /** Processes with one of these streams beneath the data directory of a worker. */
     private List<ProcessId> writing(int... streams) {
-        List<Path> directories =
-                installation.workerMembers().stream().map(installation.layout()::data).toList();
+        List<Path> directories = workers.stream().map(installation.layout()::data).toList();
         var found = new ArrayList<ProcessId>();
         for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
             for (int stream : streams) {

@@ -52,6 +52,7 @@ final class Startup {
                 () -> connectedWorkers() >= expected);
         progress.done(
                 "%d workers connected, engine: %s".formatted(expected, installation.engineName()));
+        new LocalMachines(installation, supervisor).startAll();
         String obstacle = expected == 0 ? null : HostNetwork.obstacle();
         if (obstacle != null) {
             progress.done(

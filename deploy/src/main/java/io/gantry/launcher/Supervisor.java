@@ -84,7 +84,7 @@ final class Supervisor {
         }
     }
 
-    private static boolean isFree(int port) {
+    static boolean isFree(int port) {
         try (var socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(LOOPBACK, port));
@@ -110,6 +110,9 @@ final class Supervisor {
                         .redirectOutput(output.toFile());
         Map<String, String> environment = builder.environment();
         environment.keySet().removeAll(OWN_SETTINGS);
+        if (member.isNode()) {
+            environment.put("GANTRY_LOCAL_HOME", layout.home().toAbsolutePath().toString());
+        }
         environment.put("GANTRY_CLOCK_OFFSET_FILE", layout.clockOffset(member).toString());
         try {
             PrivateDirectory.ensure(layout.data(member));

@@ -57,6 +57,16 @@ final class TerraformIT {
         new ServicesExample(6, directory).run();
     }
 
+    @Test
+    void theEc2ExampleScalesWithProvider5(@TempDir Path directory) throws Exception {
+        Ec2Example.run(5, directory);
+    }
+
+    @Test
+    void theEc2ExampleScalesWithProvider6(@TempDir Path directory) throws Exception {
+        Ec2Example.run(6, directory);
+    }
+
     private static void webExample(int provider, Path directory) throws Exception {
         String region = "eu-north-1";
         var terraform =

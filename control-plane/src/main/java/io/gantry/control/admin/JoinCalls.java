@@ -7,6 +7,7 @@ import io.gantry.control.aws.core.JoinGrant;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.raft.Membership;
+import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
 import io.gantry.control.kernel.state.State;
@@ -111,6 +112,17 @@ public record JoinCalls(
                         expiresAt);
         new SubmittedCall(commands).accept(new JoinGrant.Create(grant));
         return withNodes().put("token", token.text()).put("expiresAt", time(expiresAt));
+    }
+
+    /** Creates the token with which a machine of an Auto Scaling group joins. */
+    public String createWorkerToken(AccountRegion region, String cluster, Duration lifetime) {
+        JoinToken token = JoinToken.generate(Role.WORKER, authority().certificate(), random);
+        long expiresAt = nowMillis(replica.state()) + lifetime.toMillis();
+        new SubmittedCall(commands)
+                .accept(
+                        new JoinGrant.Create(
+                                new JoinGrant(token.hash(), false, region, cluster, expiresAt)));
+        return token.text();
     }
 
     private JsonNode join(JsonNode request) {

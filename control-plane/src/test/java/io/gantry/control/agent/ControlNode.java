@@ -9,6 +9,7 @@ import io.gantry.control.LimitsConfig;
 import io.gantry.control.PrometheusConfig;
 import io.gantry.control.StorageConfig;
 import io.gantry.control.TlsConfig;
+import io.gantry.control.machines.MachinesConfig;
 import io.gantry.control.services.ecs.core.gate.Throttling;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -113,6 +114,7 @@ final class ControlNode implements AutoCloseable {
                         StorageConfig.DEFAULT,
                         LimitsConfig.DEFAULT,
                         PrometheusConfig.NONE,
+                        MachinesConfig.NONE,
                         TlsConfig.DEFAULT);
         return new ControlNode(url, ControlPlane.start(config));
     }

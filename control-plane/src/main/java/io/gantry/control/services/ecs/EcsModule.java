@@ -6,10 +6,12 @@ import io.gantry.common.wire.Api;
 import io.gantry.control.aws.LogAccess;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.services.autoscaling.controller.MachineProvider;
 import io.gantry.control.services.ecs.agent.CommandChannels;
 import io.gantry.control.services.ecs.agent.ObservationBatcher;
 import io.gantry.control.services.ecs.agent.Sessions;
@@ -24,6 +26,7 @@ import io.gantry.control.services.ecs.controller.FailureDetector;
 import io.gantry.control.services.ecs.controller.HookLoop;
 import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.ecs.controller.JobLoop;
+import io.gantry.control.services.ecs.controller.ManagedScalingStep;
 import io.gantry.control.services.ecs.controller.ServiceLoop;
 import io.gantry.control.services.ecs.controller.SessionPatrol;
 import io.gantry.control.services.ecs.controller.Webhooks;
@@ -39,10 +42,14 @@ public final class EcsModule implements ServiceModule {
      * @param hooks where lifecycle hooks without an address of their own are called
      */
     public record Settings(
-            Endpoints endpoints, Webhooks webhooks, HookTargets hooks, boolean strictRoles) {
+            Endpoints endpoints,
+            Webhooks webhooks,
+            HookTargets hooks,
+            boolean strictRoles,
+            MachineProvider machines) {
         /** Tasks start even if their roles do not exist. */
         public Settings(Endpoints endpoints, Webhooks webhooks, HookTargets hooks) {
-            this(endpoints, webhooks, hooks, false);
+            this(endpoints, webhooks, hooks, false, MachineProvider.NONE);
         }
     }
 
@@ -54,6 +61,7 @@ public final class EcsModule implements ServiceModule {
     private final EcsControllers controllers;
     private final BalancerLoop balancers;
     private final Controller counts;
+    private final RegionLoop scaling;
 
     /** Starts the agent sessions. */
     public EcsModule(NodeContext node, Settings settings) {
@@ -90,6 +98,7 @@ public final class EcsModule implements ServiceModule {
                         clock,
                         node.waiting());
         Timers leader = loops.leader();
+        scaling = ManagedScalingStep.loop(node);
         balancers = new BalancerLoop(replica, commands, clock, leader);
         controllers =
                 new EcsControllers(
@@ -113,7 +122,7 @@ public final class EcsModule implements ServiceModule {
 
     @Override
     public List<Controller> controllers() {
-        return List.of(controllers, balancers, counts);
+        return List.of(controllers, balancers, counts, scaling);
     }
 
     public Settings settings() {

@@ -47,6 +47,8 @@ public final class Ec2Operations {
         NetworkAcls.serve(ec2);
         VpcEndpoints.serve(ec2);
         NetworkInterfaces.serve(ec2);
+        LaunchTemplates.serve(ec2);
+        InstanceTypeReads.serve(ec2);
         Tags.serve(ec2);
     }
 

@@ -9,6 +9,7 @@ import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.ec2.core.LaunchTemplateRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,6 +21,8 @@ import software.amazon.awssdk.services.ec2.model.AttachInternetGatewayRequest;
 import software.amazon.awssdk.services.ec2.model.AuthorizeSecurityGroupEgressRequest;
 import software.amazon.awssdk.services.ec2.model.AuthorizeSecurityGroupIngressRequest;
 import software.amazon.awssdk.services.ec2.model.CreateInternetGatewayRequest;
+import software.amazon.awssdk.services.ec2.model.CreateLaunchTemplateRequest;
+import software.amazon.awssdk.services.ec2.model.CreateLaunchTemplateVersionRequest;
 import software.amazon.awssdk.services.ec2.model.CreateNatGatewayRequest;
 import software.amazon.awssdk.services.ec2.model.CreateNetworkAclEntryRequest;
 import software.amazon.awssdk.services.ec2.model.CreateNetworkAclRequest;
@@ -31,6 +34,8 @@ import software.amazon.awssdk.services.ec2.model.CreateTagsRequest;
 import software.amazon.awssdk.services.ec2.model.CreateVpcEndpointRequest;
 import software.amazon.awssdk.services.ec2.model.CreateVpcRequest;
 import software.amazon.awssdk.services.ec2.model.DeleteInternetGatewayRequest;
+import software.amazon.awssdk.services.ec2.model.DeleteLaunchTemplateRequest;
+import software.amazon.awssdk.services.ec2.model.DeleteLaunchTemplateVersionsRequest;
 import software.amazon.awssdk.services.ec2.model.DeleteNatGatewayRequest;
 import software.amazon.awssdk.services.ec2.model.DeleteNetworkAclEntryRequest;
 import software.amazon.awssdk.services.ec2.model.DeleteNetworkAclRequest;
@@ -44,8 +49,11 @@ import software.amazon.awssdk.services.ec2.model.DeleteVpcRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeAddressesAttributeRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeAddressesRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeAvailabilityZonesRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeInstanceTypesRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeInstancesRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeInternetGatewaysRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeLaunchTemplateVersionsRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeLaunchTemplatesRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeNatGatewaysRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeNetworkAclsRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeNetworkInterfacesRequest;
@@ -62,6 +70,7 @@ import software.amazon.awssdk.services.ec2.model.DetachInternetGatewayRequest;
 import software.amazon.awssdk.services.ec2.model.DisassociateAddressRequest;
 import software.amazon.awssdk.services.ec2.model.DisassociateRouteTableRequest;
 import software.amazon.awssdk.services.ec2.model.DisassociateVpcCidrBlockRequest;
+import software.amazon.awssdk.services.ec2.model.ModifyLaunchTemplateRequest;
 import software.amazon.awssdk.services.ec2.model.ModifySecurityGroupRulesRequest;
 import software.amazon.awssdk.services.ec2.model.ModifySubnetAttributeRequest;
 import software.amazon.awssdk.services.ec2.model.ModifyVpcAttributeRequest;
@@ -89,6 +98,9 @@ public final class Ec2Permissions {
                 DescribeAddressesAttributeRequest.class,
                 DescribeAvailabilityZonesRequest.class,
                 DescribeInstancesRequest.class,
+                DescribeInstanceTypesRequest.class,
+                DescribeLaunchTemplatesRequest.class,
+                DescribeLaunchTemplateVersionsRequest.class,
                 DescribeInternetGatewaysRequest.class,
                 DescribeNatGatewaysRequest.class,
                 DescribeNetworkAclsRequest.class,
@@ -165,6 +177,13 @@ public final class Ec2Permissions {
                 ModifyVpcEndpointRequest.class,
                 DeleteVpcEndpointsRequest.class);
         ec2.uses("Resources", CreateTagsRequest.class, DeleteTagsRequest.class);
+        ec2.creates(CreateLaunchTemplateRequest.class, "launch-template");
+        ec2.uses(
+                "LaunchTemplateId LaunchTemplateName",
+                ModifyLaunchTemplateRequest.class,
+                DeleteLaunchTemplateRequest.class,
+                CreateLaunchTemplateVersionRequest.class,
+                DeleteLaunchTemplateVersionsRequest.class);
         return ec2.all;
     }
 
@@ -222,6 +241,8 @@ public final class Ec2Permissions {
                             Ec2State.ADDRESSES
                                     .list(view, "")
                                     .filter(row -> value.equals(row.model().publicIp()));
+                    case "LaunchTemplateName" ->
+                            Stream.ofNullable(LaunchTemplateRows.TEMPLATES.findByName(view, value));
                     case "AssociationId" -> associated(view, value);
                     default -> null;
                 };

@@ -32,6 +32,7 @@ final class Tags {
     static final Map<String, String> TYPE_NAMES =
             Map.ofEntries(
                     Map.entry("vpc", "vpc"),
+                    Map.entry("lt", "launch-template"),
                     Map.entry("subnet", "subnet"),
                     Map.entry("rtb", "route-table"),
                     Map.entry("igw", "internet-gateway"),

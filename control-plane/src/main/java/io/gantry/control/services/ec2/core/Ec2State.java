@@ -105,6 +105,7 @@ public final class Ec2State {
                     new TreeMap<>(
                             Map.<String, ResourceType<?>>ofEntries(
                                     Map.entry("vpc", VPCS),
+                                    Map.entry("lt", LaunchTemplateRows.TEMPLATES),
                                     Map.entry("subnet", SUBNETS),
                                     Map.entry("rtb", ROUTE_TABLES),
                                     Map.entry("igw", INTERNET_GATEWAYS),
@@ -141,6 +142,7 @@ public final class Ec2State {
 
     public static void declare(Schema.Builder schema) {
         TYPES.values().forEach(type -> type.declare(schema));
+        LaunchTemplateRows.VERSIONS.declare(schema);
         schema.tables(
                         Ec2Change.REVISION,
                         AddressPools.PRIVATE_CURSORS,

@@ -1,7 +1,12 @@
 package io.gantry.control.services.ecs.api.cluster;
 
+import io.gantry.control.services.autoscaling.core.AutoScalingState;
+import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.Members;
+import io.gantry.control.services.ecs.core.scaling.GroupWorkers;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.AutoScalingGroupProvider;
 import software.amazon.awssdk.services.ecs.model.AutoScalingGroupProviderUpdate;
@@ -11,8 +16,8 @@ import software.amazon.awssdk.services.ecs.model.ManagedScalingStatus;
 import software.amazon.awssdk.services.ecs.model.ManagedTerminationProtection;
 
 /**
- * The group of machines that a capacity provider names. Nothing here starts or ends machines yet:
- * the group's name is stored and shown, what would have to act on it is refused by name.
+ * Validates the Auto Scaling group of a capacity provider. One that is not of this account and
+ * region is stored and shown, and settings that would act on it are rejected.
  */
 final class AutoScalingGroups {
     private static final int MOST_PERCENT = 100;
@@ -23,22 +28,39 @@ final class AutoScalingGroups {
     private AutoScalingGroups() {}
 
     /** The group of a new provider, with what ECS fills in. */
-    static AutoScalingGroupProvider complete(AutoScalingGroupProvider given) {
+    static AutoScalingGroupProvider complete(ClusterState state, AutoScalingGroupProvider given) {
         if (given.autoScalingGroupArn() == null || given.autoScalingGroupArn().isBlank()) {
             throw ApiErrors.invalid("autoScalingGroupArn can not be blank.");
         }
-        checkManaged(given.managedTerminationProtection(), given.managedDraining());
+        StoredGroup group = AutoScalingState.find(state.state(), given.autoScalingGroupArn());
+        if (group != null && GroupWorkers.providerOf(state, group) != null) {
+            throw ApiErrors.client(
+                    "The specified Auto Scaling group ARN is already being used by another capacity provider.");
+        }
         ManagedScaling scaling =
                 given.managedScaling() == null
                         ? ManagedScaling.builder().build()
                         : given.managedScaling();
         check(scaling);
+        validateManaged(
+                group,
+                scaling.status(),
+                given.managedTerminationProtection(),
+                given.managedDraining());
         return given.toBuilder()
-                .managedTerminationProtection(ManagedTerminationProtection.DISABLED)
-                .managedDraining(ManagedDraining.DISABLED)
+                .managedTerminationProtection(
+                        Objects.requireNonNullElse(
+                                given.managedTerminationProtection(),
+                                ManagedTerminationProtection.DISABLED))
+                .managedDraining(
+                        Objects.requireNonNullElse(
+                                given.managedDraining(),
+                                group == null ? ManagedDraining.DISABLED : ManagedDraining.ENABLED))
                 .managedScaling(
                         ManagedScaling.builder()
-                                .status(ManagedScalingStatus.DISABLED)
+                                .status(
+                                        Objects.requireNonNullElse(
+                                                scaling.status(), ManagedScalingStatus.DISABLED))
                                 .targetCapacity(or(scaling.targetCapacity(), MOST_PERCENT))
                                 .minimumScalingStepSize(or(scaling.minimumScalingStepSize(), 1))
                                 .maximumScalingStepSize(
@@ -49,8 +71,22 @@ final class AutoScalingGroups {
                 .build();
     }
 
-    static AutoScalingGroupProviderUpdate checked(AutoScalingGroupProviderUpdate change) {
-        checkManaged(change.managedTerminationProtection(), change.managedDraining());
+    static AutoScalingGroupProviderUpdate checked(
+            ClusterState state, String name, AutoScalingGroupProviderUpdate change) {
+        var provider = state.capacityProviders().get(name);
+        AutoScalingGroupProvider before =
+                provider == null ? null : provider.spec().autoScalingGroupProvider();
+        if (before != null) {
+            ManagedScalingStatus status =
+                    change.managedScaling() == null ? null : change.managedScaling().status();
+            validateManaged(
+                    AutoScalingState.find(state.state(), before.autoScalingGroupArn()),
+                    Objects.requireNonNullElse(status, before.managedScaling().status()),
+                    Objects.requireNonNullElse(
+                            change.managedTerminationProtection(),
+                            before.managedTerminationProtection()),
+                    change.managedDraining());
+        }
         if (change.managedScaling() != null) {
             check(change.managedScaling());
         }
@@ -61,8 +97,23 @@ final class AutoScalingGroups {
         return given == null ? otherwise : given;
     }
 
-    private static void checkManaged(
-            @Nullable ManagedTerminationProtection protection, @Nullable ManagedDraining draining) {
+    private static void validateManaged(
+            @Nullable StoredGroup group,
+            @Nullable ManagedScalingStatus scaling,
+            @Nullable ManagedTerminationProtection protection,
+            @Nullable ManagedDraining draining) {
+        if (group != null) {
+            if (protection == ManagedTerminationProtection.ENABLED
+                    && !(scaling == ManagedScalingStatus.ENABLED
+                            && group.spec().newInstancesProtectedFromScaleIn())) {
+                throw ApiErrors.client(
+                        "Managed termination protection needs managed scaling, and an Auto Scaling group that protects new instances from scale in.");
+            }
+            return;
+        }
+        if (scaling != null && scaling != ManagedScalingStatus.DISABLED) {
+            throw unsupported("managedScaling.status", scaling);
+        }
         if (protection != null && protection != ManagedTerminationProtection.DISABLED) {
             throw unsupported("managedTerminationProtection", protection);
         }
@@ -72,9 +123,7 @@ final class AutoScalingGroups {
     }
 
     private static void check(ManagedScaling scaling) {
-        if (scaling.status() != null && scaling.status() != ManagedScalingStatus.DISABLED) {
-            throw unsupported("managedScaling.status", scaling.statusAsString());
-        }
+
         within("targetCapacity", scaling.targetCapacity(), 1, MOST_PERCENT);
         within("minimumScalingStepSize", scaling.minimumScalingStepSize(), 1, MOST_STEP);
         within("maximumScalingStepSize", scaling.maximumScalingStepSize(), 1, MOST_STEP);

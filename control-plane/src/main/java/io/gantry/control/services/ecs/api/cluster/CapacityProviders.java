@@ -67,7 +67,9 @@ public final class CapacityProviders {
                         software.amazon.awssdk.services.ecs.model.CapacityProvider.builder()
                                 .name(request.name())
                                 .autoScalingGroupProvider(
-                                        group == null ? null : AutoScalingGroups.complete(group))
+                                        group == null
+                                                ? null
+                                                : AutoScalingGroups.complete(quorum.fresh(), group))
                                 .tags(
                                         Tags.checked(
                                                 request.tags(), GantryTag.Place.CAPACITY_PROVIDER))
@@ -109,7 +111,9 @@ public final class CapacityProviders {
         }
         quorum.accept(
                 new ClusterCommand.UpdateCapacityProvider(
-                        name, AutoScalingGroups.checked(request.autoScalingGroupProvider())));
+                        name,
+                        AutoScalingGroups.checked(
+                                quorum.fresh(), name, request.autoScalingGroupProvider())));
         return UpdateCapacityProviderResponse.builder().capacityProvider(view(name, true)).build();
     }
 

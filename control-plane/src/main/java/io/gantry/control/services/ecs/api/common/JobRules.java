@@ -7,6 +7,7 @@ import io.gantry.control.services.ecs.core.command.TaskCommand.Newcomer;
 import io.gantry.control.services.ecs.core.schedule.Constraints;
 import io.gantry.control.services.ecs.core.schedule.SplitPlan;
 import io.gantry.control.services.ecs.core.schedule.SplitPlan.Place;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Job;
 import io.gantry.control.services.ecs.core.state.JobTags;
 import io.gantry.control.services.ecs.core.state.Provision;
@@ -17,13 +18,28 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.ManagedScalingStatus;
 import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /** The tags by which a task becomes a job. */
 public final class JobRules {
+    private static final String PROVISIONING_TIMEOUT = "30m";
+
     private JobRules() {}
+
+    /** Whether a provider of the strategy has managed scaling, so that tasks wait for it. */
+    public static boolean scalesOut(ClusterState state, CapacityChoice capacity) {
+        return capacity.strategy().stream()
+                .flatMap(
+                        item ->
+                                Stream.ofNullable(
+                                        state.capacityProviders().get(item.capacityProvider())))
+                .flatMap(provider -> Stream.ofNullable(provider.spec().autoScalingGroupProvider()))
+                .anyMatch(group -> group.managedScaling().status() == ManagedScalingStatus.ENABLED);
+    }
 
     /** Tags of what is not started by RunTask, to which they would say nothing. */
     public static void refused(List<Tag> tags, String operation) {
@@ -40,8 +56,15 @@ public final class JobRules {
 
     /** What jobs of a request ask for; null if its tasks are like any others. */
     public static Job.@Nullable Ask ask(
-            RunTaskRequest request, TaskDefinitionRow definition, Launch launch) {
-        if (JobTags.of(launch.tags()).isNone()) {
+            RunTaskRequest request,
+            TaskDefinitionRow definition,
+            Launch launch,
+            boolean scalesOut) {
+        var tags = new ArrayList<>(launch.tags());
+        if (scalesOut && !JobTags.of(tags).mayWait()) {
+            tags.add(Tag.builder().key(JobTags.WAIT).value(PROVISIONING_TIMEOUT).build());
+        }
+        if (JobTags.of(tags).isNone()) {
             return null;
         }
         return new Job.Ask(
@@ -52,7 +75,7 @@ public final class JobRules {
                 launch.launchType(),
                 launch.overrides(),
                 launch.executeCommand(),
-                launch.tags(),
+                tags,
                 Constraints.all(definition.definition(), request.placementConstraints()),
                 request.placementStrategy(),
                 launch.launchedBy());

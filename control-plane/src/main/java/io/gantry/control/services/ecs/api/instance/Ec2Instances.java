@@ -1,20 +1,31 @@
 package io.gantry.control.services.ecs.api.instance;
 
 import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.autoscaling.core.AutoScalingState;
+import io.gantry.control.services.autoscaling.core.Machine;
+import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.ec2.api.InstanceSource;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.HostAddress;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.ec2.model.InstanceState;
 import software.amazon.awssdk.services.ec2.model.Tag;
 
-/** Shows the registered container instances as EC2 instances. */
+/** Shows container instances and the machines of Auto Scaling groups as EC2 instances. */
 public final class Ec2Instances implements InstanceSource {
+    private static final InstanceState PENDING =
+            InstanceState.builder().code(0).name("pending").build();
+    private static final InstanceState SHUTTING_DOWN =
+            InstanceState.builder().code(32).name("shutting-down").build();
     private static final InstanceState RUNNING =
             InstanceState.builder().code(16).name("running").build();
     private static final InstanceState STOPPED =
@@ -22,10 +33,49 @@ public final class Ec2Instances implements InstanceSource {
 
     @Override
     public Stream<Instance> instances(View view) {
-        return view.get(EcsTables.WORKERS)
+        var instances = new TreeMap<String, Instance>();
+        view.get(EcsTables.WORKERS)
                 .values()
                 .filter(worker -> worker.status() != Worker.Status.INACTIVE)
-                .map(Ec2Instances::instance);
+                .forEach(worker -> instances.put(worker.instanceId(), instance(worker)));
+        AutoScalingState.groups(view)
+                .forEach(
+                        group ->
+                                group.machines()
+                                        .forEach(
+                                                machine ->
+                                                        instances.compute(
+                                                                machine.id(),
+                                                                (_, registered) ->
+                                                                        instance(
+                                                                                group,
+                                                                                machine,
+                                                                                registered))));
+        return instances.values().stream();
+    }
+
+    private static Instance instance(
+            StoredGroup group, Machine machine, @Nullable Instance registered) {
+        var tags =
+                new ArrayList<>(
+                        List.of(
+                                Tag.builder()
+                                        .key("aws:autoscaling:groupName")
+                                        .value(group.name())
+                                        .build()));
+        group.spec().tags().stream()
+                .filter(tag -> tag.propagateAtLaunch())
+                .forEach(tag -> tags.add(Tag.builder().key(tag.key()).value(tag.value()).build()));
+        Instance.Builder instance =
+                registered != null
+                        ? registered.toBuilder()
+                        : Instance.builder().state(machine.active() ? PENDING : SHUTTING_DOWN);
+        return instance.instanceId(machine.id())
+                .instanceType(machine.spec().instanceType())
+                .instanceLifecycle(machine.spec().spot() ? "spot" : null)
+                .placement(placement -> placement.availabilityZone(machine.spec().zone()))
+                .tags(tags)
+                .build();
     }
 
     private static Instance instance(Worker worker) {

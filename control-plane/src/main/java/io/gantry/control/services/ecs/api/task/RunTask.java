@@ -79,7 +79,7 @@ final class RunTask {
         this.launch =
                 RunTaskRules.launch(state, request, cluster, definition, capacity)
                         .by(quorum.launchedBy());
-        this.job = JobRules.ask(request, definition, launch);
+        this.job = JobRules.ask(request, definition, launch, JobRules.scalesOut(state, capacity));
         Token given = Tokens.of("RunTask", cluster, request.clientToken(), 64);
         this.starting =
                 new Starting(

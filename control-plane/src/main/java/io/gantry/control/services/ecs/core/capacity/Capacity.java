@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.capacity;
 
+import io.gantry.control.services.autoscaling.core.Machine;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,9 @@ public record Capacity(String launchType, @Nullable String provider, @Nullable S
 
     /** Without strategy, tasks of Fargate are on-demand ones. */
     private boolean servesFargate(Worker worker, @Nullable String declared) {
+        if (worker.attributes().containsKey(Machine.GROUP_ATTRIBUTE)) {
+            return false;
+        }
         boolean wantsSpot = FARGATE_SPOT.equals(provider);
         if (declared != null && isFargate(declared)) {
             return declared.equals(FARGATE_SPOT) == wantsSpot;

@@ -1,6 +1,8 @@
 package io.gantry.control.services.ecs.core.state;
 
+import io.gantry.control.services.autoscaling.core.Machine;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -12,6 +14,13 @@ public final class CustomAttributes {
 
     private static final String OURS = "gantry.capability.";
     private static final String CAPACITY = "gantry.capacity-";
+
+    private static final Set<String> SET_BY_GROUP =
+            Set.of(
+                    Machine.GROUP_ATTRIBUTE,
+                    Worker.INSTANCE_ID_ATTRIBUTE,
+                    "ecs.availability-zone",
+                    "ecs.instance-type");
 
     private CustomAttributes() {}
 
@@ -42,6 +51,14 @@ public final class CustomAttributes {
                     }
                 });
         all.putAll(now);
+        if (before.containsKey(Machine.GROUP_ATTRIBUTE)) {
+            before.forEach(
+                    (name, value) -> {
+                        if (SET_BY_GROUP.contains(name) || name.startsWith(CAPACITY)) {
+                            all.put(name, value);
+                        }
+                    });
+        }
         return all;
     }
 }

@@ -6,6 +6,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.autoscaling.core.Machine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -42,7 +43,9 @@ public final class FargatePool {
     /** Whether a worker or proxy runs the Fargate tasks of any cluster in its state. */
     public static boolean contains(View view, Worker worker) {
         String kind = worker.attributes().get(ATTRIBUTE);
-        return view.level() >= LEVEL && (CONTAINERS.equals(kind) || "processes".equals(kind));
+        return view.level() >= LEVEL
+                && !worker.attributes().containsKey(Machine.GROUP_ATTRIBUTE)
+                && (CONTAINERS.equals(kind) || "processes".equals(kind));
     }
 
     /** Whether an account may use a worker. Another account's tasks never run as processes. */

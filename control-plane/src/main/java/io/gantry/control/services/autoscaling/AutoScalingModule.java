@@ -1,0 +1,59 @@
+package io.gantry.control.services.autoscaling;
+
+import io.gantry.common.wire.Api;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.services.autoscaling.api.GroupPermissions;
+import io.gantry.control.services.autoscaling.api.GroupReads;
+import io.gantry.control.services.autoscaling.api.GroupTags;
+import io.gantry.control.services.autoscaling.api.GroupWrites;
+import io.gantry.control.services.autoscaling.api.MachineWrites;
+import io.gantry.control.services.autoscaling.controller.GroupController;
+import io.gantry.control.services.autoscaling.controller.MachineProvider;
+import io.gantry.control.services.autoscaling.core.AutoScalingState;
+import io.gantry.control.services.autoscaling.core.MachineStatus;
+import java.time.Duration;
+import java.util.List;
+
+/** Serves EC2 Auto Scaling. */
+public record AutoScalingModule(
+        NodeContext node, MachineProvider provider, MachineStatus.Source statuses)
+        implements ServiceModule {
+    @Override
+    public List<Api> apis() {
+        var operations =
+                new Operations(
+                        node,
+                        Api.query(
+                                "autoscaling",
+                                "2011-01-01",
+                                "http://autoscaling.amazonaws.com/doc/2011-01-01/"));
+        GroupWrites.serve(operations);
+        GroupReads.serve(operations);
+        GroupTags.serve(operations);
+        MachineWrites.serve(operations);
+        return List.of(operations.api());
+    }
+
+    @Override
+    public Permissions permissions() {
+        return GroupPermissions.declare();
+    }
+
+    @Override
+    public List<Controller> controllers() {
+        return List.of(
+                new RegionLoop(
+                        node,
+                        new RegionLoop.Job(
+                                node.loops().leader(),
+                                Duration.ofSeconds(1),
+                                AutoScalingState::hasGroups,
+                                false,
+                                () -> new GroupController(provider, statuses))));
+    }
+}

@@ -1,0 +1,198 @@
+package io.gantry.control.services.autoscaling.api;
+
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ModelCopy;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.autoscaling.controller.MachineSpecs;
+import io.gantry.control.services.autoscaling.core.StoredGroup;
+import io.gantry.control.services.ec2.core.DefaultVpc;
+import io.gantry.control.services.ec2.core.Ec2State;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
+import software.amazon.awssdk.services.autoscaling.model.InstancesDistribution;
+import software.amazon.awssdk.services.autoscaling.model.LaunchTemplate;
+import software.amazon.awssdk.services.autoscaling.model.LaunchTemplateSpecification;
+import software.amazon.awssdk.services.autoscaling.model.MixedInstancesPolicy;
+import software.amazon.awssdk.services.ec2.model.LaunchTemplateVersion;
+import software.amazon.awssdk.services.ec2.model.Subnet;
+
+/** Validates the configuration of a group, and fills in its defaults. */
+final class GroupRules {
+    private static final int MAX_SIZE = 10_000;
+    private static final int MAX_OVERRIDES = 40;
+    private static final List<String> UNSUPPORTED =
+            List.of(
+                    "LaunchConfigurationName",
+                    "InstanceId",
+                    "LoadBalancerNames",
+                    "TargetGroupARNs",
+                    "TrafficSources",
+                    "LifecycleHookSpecificationList");
+
+    private GroupRules() {}
+
+    static AwsServiceException invalid(String message) {
+        return AwsErrors.of("ValidationError", message);
+    }
+
+    static void require(boolean holds, String message) {
+        if (!holds) {
+            throw invalid(message);
+        }
+    }
+
+    /** Applies a request that creates or updates a group. */
+    static AutoScalingGroup configure(State state, AutoScalingGroup before, SdkPojo request) {
+        for (String member : UNSUPPORTED) {
+            Object value = RequestMembers.valueOf(request, member);
+            require(
+                    value == null || value.equals(List.of()) || value.equals(""),
+                    "Gantry does not support the parameter " + member + '.');
+        }
+        AutoScalingGroup given = ModelCopy.into(AutoScalingGroup.builder(), request).build();
+        require(
+                given.launchTemplate() == null || given.mixedInstancesPolicy() == null,
+                "Specify either LaunchTemplate or MixedInstancesPolicy.");
+        require(
+                given.desiredCapacityType() == null || given.desiredCapacityType().equals("units"),
+                "Gantry supports only the DesiredCapacityType units.");
+        AutoScalingGroup.Builder next = ModelCopy.into(before.toBuilder(), request);
+        try {
+            if (given.launchTemplate() != null) {
+                next.launchTemplate(resolved(state, given.launchTemplate()))
+                        .mixedInstancesPolicy((MixedInstancesPolicy) null);
+            } else if (given.mixedInstancesPolicy() != null) {
+                next.mixedInstancesPolicy(
+                                mixed(
+                                        state,
+                                        before.mixedInstancesPolicy(),
+                                        given.mixedInstancesPolicy()))
+                        .launchTemplate((LaunchTemplateSpecification) null);
+            }
+            if (given.vpcZoneIdentifier() != null && !given.vpcZoneIdentifier().isBlank()) {
+                next.availabilityZones(zones(state, given.vpcZoneIdentifier()));
+            }
+            AutoScalingGroup group = next.build();
+            require(
+                    group.launchTemplate() != null || group.mixedInstancesPolicy() != null,
+                    "Valid requests must contain either LaunchTemplate or MixedInstancesPolicy.");
+            require(
+                    !group.availabilityZones().isEmpty(),
+                    "At least one Availability Zone or VPC Subnet is required.");
+            require(
+                    group.availabilityZones().stream()
+                            .allMatch(zone -> zone.matches("[A-Za-z0-9][A-Za-z0-9_.-]*")),
+                    "An Availability Zone is invalid.");
+            require(
+                    group.minSize() >= 0
+                            && group.minSize() <= group.maxSize()
+                            && group.maxSize() <= MAX_SIZE,
+                    "The sizes must satisfy 0 <= MinSize <= MaxSize <= " + MAX_SIZE + '.');
+            int desired =
+                    given.desiredCapacity() != null
+                            ? given.desiredCapacity()
+                            : Math.clamp(
+                                    before.desiredCapacity(), group.minSize(), group.maxSize());
+            validateDesired(group, desired);
+            if (given.launchTemplate() != null || given.mixedInstancesPolicy() != null) {
+                MachineSpecs.choices(state, StoredGroup.created(group));
+            }
+            return next.desiredCapacity(desired).build();
+        } catch (IllegalArgumentException rejected) {
+            throw invalid(String.valueOf(rejected.getMessage()));
+        }
+    }
+
+    static void validateDesired(AutoScalingGroup group, int desired) {
+        require(
+                desired >= group.minSize() && desired <= group.maxSize(),
+                "Desired capacity:%d must be between the specified min size:%d and max size:%d"
+                        .formatted(desired, group.minSize(), group.maxSize()));
+    }
+
+    private static List<String> zones(State state, String subnetIds) {
+        View view = DefaultVpc.include(state);
+        return Stream.of(subnetIds.split(",", -1))
+                .map(String::strip)
+                .map(
+                        id -> {
+                            Resource<Subnet> subnet = Ec2State.SUBNETS.find(view, id);
+                            if (subnet == null) {
+                                throw invalid("The subnet ID '" + id + "' does not exist");
+                            }
+                            return subnet.model().availabilityZone();
+                        })
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static LaunchTemplateSpecification resolved(
+            State state, LaunchTemplateSpecification given) {
+        LaunchTemplateVersion version = MachineSpecs.version(state, given);
+        return given.toBuilder()
+                .launchTemplateId(version.launchTemplateId())
+                .launchTemplateName(version.launchTemplateName())
+                .version(Objects.requireNonNullElse(given.version(), "$Default"))
+                .build();
+    }
+
+    private static MixedInstancesPolicy mixed(
+            State state, @Nullable MixedInstancesPolicy before, MixedInstancesPolicy given) {
+        var distribution =
+                before != null
+                        ? before.instancesDistribution().toBuilder()
+                        : InstancesDistribution.builder()
+                                .onDemandAllocationStrategy("prioritized")
+                                .onDemandBaseCapacity(0)
+                                .onDemandPercentageAboveBaseCapacity(100)
+                                .spotAllocationStrategy("lowest-price");
+        if (given.instancesDistribution() != null) {
+            ModelCopy.into(distribution, given.instancesDistribution());
+        }
+        InstancesDistribution shares = distribution.build();
+        require(
+                shares.onDemandBaseCapacity() >= 0
+                        && shares.onDemandBaseCapacity() <= MAX_SIZE
+                        && shares.onDemandPercentageAboveBaseCapacity() >= 0
+                        && shares.onDemandPercentageAboveBaseCapacity() <= 100,
+                "OnDemandBaseCapacity or OnDemandPercentageAboveBaseCapacity is out of range.");
+        LaunchTemplate.Builder merged =
+                before == null ? LaunchTemplate.builder() : before.launchTemplate().toBuilder();
+        LaunchTemplate template =
+                (given.launchTemplate() == null
+                                ? merged
+                                : ModelCopy.into(merged, given.launchTemplate()))
+                        .build();
+        require(
+                template.launchTemplateSpecification() != null,
+                "A mixed instances policy needs a LaunchTemplateSpecification.");
+        require(
+                template.overrides().size() <= MAX_OVERRIDES,
+                "A mixed instances policy has at most " + MAX_OVERRIDES + " overrides.");
+        require(
+                template.overrides().stream()
+                        .allMatch(
+                                each ->
+                                        each.instanceRequirements() == null
+                                                && (each.weightedCapacity() == null
+                                                        || each.weightedCapacity().equals("1"))),
+                "Gantry does not support InstanceRequirements, or a WeightedCapacity other than 1.");
+        return MixedInstancesPolicy.builder()
+                .instancesDistribution(shares)
+                .launchTemplate(
+                        template.toBuilder()
+                                .launchTemplateSpecification(
+                                        resolved(state, template.launchTemplateSpecification()))
+                                .build())
+                .build();
+    }
+}

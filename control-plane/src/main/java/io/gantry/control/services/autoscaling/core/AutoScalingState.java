@@ -1,0 +1,61 @@
+package io.gantry.control.services.autoscaling.core;
+
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.Reply.Rejected;
+import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.kernel.state.View;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Declares the state of EC2 Auto Scaling. A group's id is its name. */
+public final class AutoScalingState {
+    public static final ResourceType<StoredGroup> GROUPS =
+            ResourceType.of(
+                            "autoscaling.groups",
+                            StoredGroup.class,
+                            name ->
+                                    new Rejected(
+                                            "ValidationError",
+                                            "AutoScalingGroup name not found - " + name))
+                    .duplicate(
+                            name ->
+                                    new Rejected(
+                                            "AlreadyExists",
+                                            "AutoScalingGroup by this name already exists - "
+                                                    + name))
+                    .quota(500, "LimitExceeded")
+                    .build();
+
+    private static final String NAME_MARKER = ":autoScalingGroupName/";
+
+    private AutoScalingState() {}
+
+    public static void declare(Schema.Builder schema) {
+        GROUPS.declare(schema);
+    }
+
+    public static boolean hasGroups(View view) {
+        return view.get(GROUPS.table()).size() > 0;
+    }
+
+    public static Stream<StoredGroup> groups(View view) {
+        return GROUPS.list(view, "").map(Resource::model);
+    }
+
+    /** The group of a name or ARN; null if it is none of this account and region. */
+    public static @Nullable StoredGroup find(View view, String nameOrArn) {
+        int marker = nameOrArn.indexOf(NAME_MARKER);
+        Resource<StoredGroup> row =
+                GROUPS.find(
+                        view,
+                        marker < 0
+                                ? nameOrArn
+                                : nameOrArn.substring(marker + NAME_MARKER.length()));
+        return row == null
+                        || (marker >= 0
+                                && !row.model().spec().autoScalingGroupARN().equals(nameOrArn))
+                ? null
+                : row.model();
+    }
+}

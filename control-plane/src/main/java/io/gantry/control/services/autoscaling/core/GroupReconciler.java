@@ -1,0 +1,180 @@
+package io.gantry.control.services.autoscaling.core;
+
+import static software.amazon.awssdk.services.autoscaling.model.ScalingActivityStatusCode.FAILED;
+import static software.amazon.awssdk.services.autoscaling.model.ScalingActivityStatusCode.SUCCESSFUL;
+
+import io.gantry.control.services.autoscaling.core.Machine.Phase;
+import io.gantry.control.services.autoscaling.core.MachineStatus.Health;
+import io.gantry.control.services.ec2.core.Ec2Ids;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Computes the next state of a group.
+ *
+ * @param results of the provider's calls for the machines' current phases: empty, or the error
+ * @param nextSpec throws {@link IllegalArgumentException} if no machine can be launched
+ */
+public record GroupReconciler(
+        long nowMillis,
+        Duration joinTimeout,
+        Map<String, MachineStatus> statuses,
+        Map<String, Optional<String>> results,
+        Function<StoredGroup, MachineSpec> nextSpec) {
+    private static final Duration MAX_DRAIN = Duration.ofDays(2);
+    private static final int MAX_LAUNCHES_PER_STEP = 20;
+
+    public StoredGroup next(StoredGroup before) {
+        StoredGroup group = before;
+        for (Machine machine : before.machines()) {
+            group = advance(group, machine);
+        }
+        return scaleOut(scaleIn(group));
+    }
+
+    private StoredGroup advance(StoredGroup group, Machine machine) {
+        MachineStatus status = statuses.get(machine.id());
+        Health health = status == null ? Health.UNREGISTERED : status.health();
+        Optional<String> result = results.getOrDefault(machine.id(), Optional.empty());
+        boolean called = results.containsKey(machine.id());
+        long elapsed = nowMillis - machine.sinceMillis();
+        return switch (machine.phase()) {
+            case LAUNCHING -> {
+                if (result.isPresent()) {
+                    yield failed(group, machine, result.get());
+                }
+                yield called ? enter(group, machine, Phase.JOINING) : group;
+            }
+            case JOINING -> {
+                if (health != Health.UNREGISTERED) {
+                    yield enter(group, machine, Phase.IN_SERVICE)
+                            .launchSucceeded()
+                            .finished(machine.activityId(), SUCCESSFUL, null, nowMillis);
+                }
+                yield elapsed < joinTimeout.toMillis()
+                        ? group
+                        : failed(
+                                group,
+                                machine,
+                                "The instance did not join the cluster %s within %d seconds."
+                                        .formatted(
+                                                machine.spec().cluster(), joinTimeout.toSeconds()));
+            }
+            case IN_SERVICE ->
+                    switch (health) {
+                        case HEALTHY -> group;
+                        case INTERRUPTED ->
+                                group.terminating(
+                                        machine,
+                                        "The instance received a Spot interruption notice.",
+                                        nowMillis);
+                        case LOST, UNREGISTERED ->
+                                group.isSuspended("ReplaceUnhealthy")
+                                                || group.isSuspended("HealthCheck")
+                                                || group.isSuspended("Terminate")
+                                        ? group
+                                        : group.terminating(
+                                                machine,
+                                                "The container instance was lost or deregistered.",
+                                                nowMillis);
+                    };
+            case DRAINING ->
+                    status == null
+                                    || status.drained()
+                                    || elapsed >= MAX_DRAIN.toMillis()
+                                    || group.deleting()
+                            ? enter(group, machine, Phase.TERMINATING)
+                            : group;
+            case TERMINATING -> {
+                if (result.isPresent()) {
+                    yield group.reporting(machine.activityId(), result.get());
+                }
+                yield called && status == null
+                        ? group.withMachines(
+                                        group.machines().stream()
+                                                .filter(each -> !each.id().equals(machine.id()))
+                                                .toList())
+                                .finished(machine.activityId(), SUCCESSFUL, null, nowMillis)
+                        : group;
+            }
+        };
+    }
+
+    private StoredGroup enter(StoredGroup group, Machine machine, Phase phase) {
+        return group.with(machine.entering(phase, nowMillis, machine.activityId()));
+    }
+
+    private StoredGroup failed(StoredGroup group, Machine machine, String message) {
+        return group.finished(machine.activityId(), FAILED, message, nowMillis)
+                .launchFailed(nowMillis)
+                .terminating(machine, "The launch failed. " + message, nowMillis);
+    }
+
+    /**
+     * Machines that have not joined go first, then those with the fewest tasks, then the oldest.
+     */
+    private StoredGroup scaleIn(StoredGroup before) {
+        List<Machine> active = before.activeMachines();
+        int surplus = active.size() - before.spec().desiredCapacity();
+        if (surplus <= 0 || before.isSuspended("Terminate")) {
+            return before;
+        }
+        StoredGroup group = before;
+        for (Machine machine :
+                active.stream()
+                        .filter(each -> before.deleting() || !each.protectedFromScaleIn())
+                        .sorted(Comparator.comparingInt(this::load))
+                        .limit(surplus)
+                        .toList()) {
+            group = group.terminating(machine, group.cause(), nowMillis);
+        }
+        return group;
+    }
+
+    private int load(Machine machine) {
+        MachineStatus status = statuses.get(machine.id());
+        return status == null || machine.phase() != Phase.IN_SERVICE ? -1 : status.tasks();
+    }
+
+    private StoredGroup scaleOut(StoredGroup before) {
+        if (nowMillis < before.retryAtMillis() || before.isSuspended("Launch")) {
+            return before;
+        }
+        int desired = before.spec().desiredCapacity();
+        int active = before.activeMachines().size();
+        String cause =
+                "%s The group has %d of %d instances.".formatted(before.cause(), active, desired);
+        StoredGroup group = before;
+        for (int i = 0; i < Math.min(desired - active, MAX_LAUNCHES_PER_STEP); i++) {
+            MachineSpec spec;
+            try {
+                spec = nextSpec.apply(group);
+            } catch (IllegalArgumentException rejected) {
+                group = group.begun("Launching a new EC2 instance", cause, nowMillis);
+                return group.finished(
+                                group.newestActivityId(), FAILED, rejected.getMessage(), nowMillis)
+                        .launchFailed(nowMillis);
+            }
+            String id =
+                    Ec2Ids.derive("i", group.sequence() + "/" + group.spec().autoScalingGroupARN());
+            group = group.begun("Launching a new EC2 instance: " + id, cause, nowMillis);
+            var machine =
+                    new Machine(
+                            id,
+                            spec,
+                            Phase.LAUNCHING,
+                            nowMillis,
+                            group.spec().newInstancesProtectedFromScaleIn(),
+                            group.newestActivityId());
+            group =
+                    group.withMachines(
+                            Stream.concat(group.machines().stream(), Stream.of(machine)).toList());
+        }
+        return group;
+    }
+}

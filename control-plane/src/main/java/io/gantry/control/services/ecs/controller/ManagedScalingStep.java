@@ -1,0 +1,87 @@
+package io.gantry.control.services.ecs.controller;
+
+import io.gantry.common.model.Resources;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.autoscaling.controller.MachineSpecs;
+import io.gantry.control.services.autoscaling.core.AutoScalingState;
+import io.gantry.control.services.autoscaling.core.StoredGroup;
+import io.gantry.control.services.ecs.core.scaling.GroupScaler;
+import io.gantry.control.services.ecs.core.scaling.GroupWorkers;
+import io.gantry.control.services.ecs.core.state.CapacityProvider;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import software.amazon.awssdk.services.ecs.model.ManagedScalingStatus;
+
+/** Reconciles the Auto Scaling groups of one account and region with their capacity providers. */
+public final class ManagedScalingStep implements RegionLoop.Step {
+    /** By group. A new leader starts without it, which only delays a scale-in. */
+    private Map<String, Long> surplusSince = Map.of();
+
+    public static RegionLoop loop(NodeContext node) {
+        return new RegionLoop(
+                node,
+                new RegionLoop.Job(
+                        node.loops().leader(),
+                        Duration.ofSeconds(1),
+                        AutoScalingState::hasGroups,
+                        false,
+                        ManagedScalingStep::new));
+    }
+
+    @Override
+    public CompletableFuture<?> run(RegionLoop.Scope scope) {
+        long now = Math.max(scope.node().clock().now().toEpochMilli(), scope.state().nowMillis());
+        var commands = new ArrayList<Command>();
+        var since = new HashMap<String, Long>();
+        for (Resource<StoredGroup> row : AutoScalingState.GROUPS.list(scope.state(), "").toList()) {
+            GroupWorkers members = GroupWorkers.of(scope.state(), row.model());
+            commands.addAll(members.commands());
+            CapacityProvider provider = members.provider();
+            if (provider == null
+                    || row.model().deleting()
+                    || provider.spec().autoScalingGroupProvider().managedScaling().status()
+                            != ManagedScalingStatus.ENABLED) {
+                continue;
+            }
+            GroupScaler.Decision decision =
+                    new GroupScaler(
+                                    members,
+                                    provider.name(),
+                                    provider.spec().autoScalingGroupProvider(),
+                                    nextSize(scope.state(), row.model()),
+                                    now)
+                            .decide(surplusSince.get(row.id()));
+            if (decision.surplusSinceMillis() != null) {
+                since.put(row.id(), decision.surplusSinceMillis());
+            }
+            if (!decision.group().equals(row.model())) {
+                commands.add(new ResourceCommands.PutResource(row.withModel(decision.group())));
+            }
+        }
+        surplusSince = since;
+        return CompletableFuture.allOf(
+                commands.stream()
+                        .map(scope.commands()::submit)
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /**
+     * A group whose template has become invalid is taken to have unlimited machines, so that its
+     * failed launch says why.
+     */
+    private static Resources nextSize(State state, StoredGroup group) {
+        try {
+            return MachineSpecs.next(state, group).size();
+        } catch (IllegalArgumentException invalidTemplate) {
+            return new Resources(Integer.MAX_VALUE, Integer.MAX_VALUE);
+        }
+    }
+}

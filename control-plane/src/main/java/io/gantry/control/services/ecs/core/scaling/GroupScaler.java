@@ -1,0 +1,153 @@
+package io.gantry.control.services.ecs.core.scaling;
+
+import io.gantry.common.model.Resources;
+import io.gantry.control.services.autoscaling.core.Machine;
+import io.gantry.control.services.autoscaling.core.StoredGroup;
+import io.gantry.control.services.ecs.core.scaling.CapacityNeed.Host;
+import io.gantry.control.services.ecs.core.scaling.CapacityNeed.Waiting;
+import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.AutoScalingGroupProvider;
+import software.amazon.awssdk.services.ecs.model.ManagedScaling;
+import software.amazon.awssdk.services.ecs.model.ManagedTerminationProtection;
+
+/**
+ * Sets the size of a group, and the protection of its machines, for its capacity provider.
+ *
+ * @param size that of the group's next machine
+ */
+public record GroupScaler(
+        GroupWorkers members,
+        String provider,
+        AutoScalingGroupProvider settings,
+        Resources size,
+        long nowMillis) {
+    /** How long a group must have been too large before it shrinks. */
+    private static final long SCALE_IN_DELAY_MILLIS = 60_000;
+
+    /**
+     * The result of one step.
+     *
+     * @param surplusSinceMillis since when the group has been too large; null if it is not
+     */
+    public record Decision(StoredGroup group, @Nullable Long surplusSinceMillis) {}
+
+    public Decision decide(@Nullable Long surplusSinceMillis) {
+        StoredGroup group = protect(members.group());
+        ManagedScaling scaling = settings.managedScaling();
+        List<Waiting> waiting =
+                new WaitingTasks(members.state(), provider, members.workers()).find();
+        Resources daemons = members.daemonResources();
+        List<Host> hosts =
+                group.activeMachines().stream()
+                        .map(machine -> host(machine, daemons, !waiting.isEmpty()))
+                        .toList();
+        int max = group.spec().maxSize();
+        int needed = CapacityNeed.machines(hosts, waiting, size.minus(daemons), max);
+        int target =
+                Math.clamp(
+                        CapacityNeed.withHeadroom(needed, scaling.targetCapacity()),
+                        group.spec().minSize(),
+                        max);
+        int desired = group.spec().desiredCapacity();
+        String actor =
+                "The capacity provider %s, which has %d waiting tasks and needs %d instances at a target capacity of %d%%,"
+                        .formatted(
+                                provider,
+                                waiting.stream().mapToInt(Waiting::count).sum(),
+                                needed,
+                                scaling.targetCapacity());
+        if (target < desired) {
+            long since = surplusSinceMillis == null ? nowMillis : surplusSinceMillis;
+            return new Decision(
+                    nowMillis - since < SCALE_IN_DELAY_MILLIS
+                            ? group
+                            : scaleIn(group, target, actor),
+                    since);
+        }
+        if (target == desired || isLaunching(group)) {
+            return new Decision(group, null);
+        }
+        int step =
+                Math.min(
+                        Math.max(target - desired, scaling.minimumScalingStepSize()),
+                        scaling.maximumScalingStepSize());
+        return new Decision(group.resized(Math.min(max, desired + step), actor), null);
+    }
+
+    private Host host(Machine machine, Resources daemons, boolean tasksWait) {
+        Worker worker = members.workers().get(machine.id());
+        if (worker == null) {
+            return new Host(machine.id(), machine.size().minus(daemons), List.of(), false);
+        }
+        // A machine that was drained by hand takes no tasks, so another is needed beside it.
+        return worker.status() == Worker.Status.ACTIVE
+                ? new Host(machine.id(), worker.free(), worker.usedPorts(), isBusy(machine))
+                : new Host(machine.id(), Resources.NONE, List.of(), tasksWait || isBusy(machine));
+    }
+
+    private boolean isBusy(Machine machine) {
+        Worker worker = members.workers().get(machine.id());
+        return worker != null && members.tasksOn(worker) > 0;
+    }
+
+    private boolean isWarmingUp(Machine machine) {
+        return nowMillis - machine.sinceMillis()
+                < settings.managedScaling().instanceWarmupPeriod() * 1_000L;
+    }
+
+    /**
+     * The next step waits until the machines of the last one have joined, or the warm-up is over.
+     */
+    private boolean isLaunching(StoredGroup group) {
+        List<Machine> active = group.activeMachines();
+        return active.size() < group.spec().desiredCapacity()
+                || active.stream()
+                        .anyMatch(
+                                machine ->
+                                        machine.phase() != Machine.Phase.IN_SERVICE
+                                                && isWarmingUp(machine));
+    }
+
+    private boolean managesProtection() {
+        return settings.managedTerminationProtection() == ManagedTerminationProtection.ENABLED;
+    }
+
+    private StoredGroup protect(StoredGroup before) {
+        StoredGroup group = before;
+        for (Machine machine : before.activeMachines()) {
+            if (managesProtection()
+                    && machine.phase() == Machine.Phase.IN_SERVICE
+                    && machine.protectedFromScaleIn() != isBusy(machine)) {
+                group = group.with(machine.withProtection(isBusy(machine)));
+            }
+        }
+        return group;
+    }
+
+    private StoredGroup scaleIn(StoredGroup before, int target, String actor) {
+        List<Machine> active = before.activeMachines();
+        List<Machine> idle =
+                active.stream()
+                        .filter(
+                                machine ->
+                                        !before.isSuspended("Terminate")
+                                                && !isBusy(machine)
+                                                && !machine.protectedFromScaleIn()
+                                                && !isWarmingUp(machine))
+                        .limit(Math.max(0, active.size() - target))
+                        .toList();
+        StoredGroup group =
+                before.resized(
+                        Math.clamp(
+                                active.size() - idle.size(),
+                                target,
+                                before.spec().desiredCapacity()),
+                        actor);
+        for (Machine machine : idle) {
+            group = group.terminating(machine, group.cause(), nowMillis);
+        }
+        return group;
+    }
+}
