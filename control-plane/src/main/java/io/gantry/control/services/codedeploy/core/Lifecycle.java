@@ -6,6 +6,7 @@ import io.gantry.control.kernel.state.Deadline;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.services.cloudwatch.alarm.core.Alarms;
 import io.gantry.control.services.codedeploy.core.DeploymentRow.Signal;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.rollout.Traffic;
@@ -16,8 +17,10 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.TaskSet;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.codedeploy.model.AlarmConfiguration;
 import software.amazon.awssdk.services.codedeploy.model.AutoRollbackEvent;
 import software.amazon.awssdk.services.codedeploy.model.BlueInstanceTerminationOption;
 import software.amazon.awssdk.services.codedeploy.model.DeploymentReadyAction;
@@ -63,10 +66,14 @@ final class Lifecycle {
     }
 
     /**
-     * Schedules the deployments that wait for a service which has changed; once a second at most.
+     * Schedules the deployments that wait for a service which has changed, once a second at most,
+     * and those with an active alarm.
      */
     private static void watchServices(Tx tx) {
         for (DeploymentRow row : DeployState.active(tx)) {
+            if (Alarms.changedIn(tx) && !activeAlarms(tx, row).isEmpty()) {
+                tx.schedule(tx.nowMillis(), Due.ADVANCE_CODEDEPLOY_DEPLOYMENT, row.id());
+            }
             ServiceKey key = row.plan().service();
             Service service = tx.get(EcsTables.SERVICES, key);
             if ((row.stage() == Stage.INSTALL || !isDeployable(service, row))
@@ -112,16 +119,34 @@ final class Lifecycle {
         }
     }
 
-    /**
-     * Ends the deployment for causes outside its stages. An alarm of {@code plan.alarms()} is such
-     * a cause, not evaluated yet: it needs {@link Outcomes#stop} with {@code ALARM_ACTIVE}.
-     */
+    /** Ends the deployment for causes outside its stages. */
     private void validatePreconditions() {
         if (!isDeployable(tx.get(EcsTables.SERVICES, plan.service()), row)) {
             fail(
                     ErrorCode.INVALID_ECS_SERVICE,
                     "The ECS service was deleted, or has another deployment controller.");
+            return;
         }
+        List<String> active = activeAlarms(tx, row);
+        if (!active.isEmpty()) {
+            row =
+                    Outcomes.stop(
+                            tx,
+                            row,
+                            ErrorCode.ALARM_ACTIVE,
+                            "One or more alarms have been activated according to the Amazon CloudWatch metrics you selected, and the affected deployments have been stopped. Activated alarms: <%s>"
+                                    .formatted(String.join(", ", active)),
+                            Outcomes.rollsBackOn(row, AutoRollbackEvent.DEPLOYMENT_STOP_ON_ALARM));
+        }
+    }
+
+    private static List<String> activeAlarms(Tx tx, DeploymentRow row) {
+        AlarmConfiguration alarms = row.plan().alarms();
+        return alarms == null || !Boolean.TRUE.equals(alarms.enabled())
+                ? List.of()
+                : Alarms.inAlarm(
+                        tx,
+                        alarms.alarms().stream().map(each -> String.valueOf(each.name())).toList());
     }
 
     /** Does the work of the current stage, and returns whether it is complete. */

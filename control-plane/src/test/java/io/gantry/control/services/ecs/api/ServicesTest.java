@@ -301,10 +301,15 @@ class ServicesTest {
                 r -> r.networkConfiguration(n -> n.awsvpcConfiguration(a -> a.subnets("s"))));
 
         refused(
-                "alarms.enable'",
+                "alarms.alarmNames must have",
                 r ->
                         r.deploymentConfiguration(
-                                d -> d.alarms(a -> a.enable(true).rollback(true).alarmNames("x"))));
+                                d ->
+                                        d.alarms(
+                                                a ->
+                                                        a.enable(true)
+                                                                .rollback(true)
+                                                                .alarmNames(List.of()))));
         refused("platform version must be null", r -> r.platformVersion("LATEST"));
         refused("'role'", r -> r.role("ecsServiceRole"));
         refused(

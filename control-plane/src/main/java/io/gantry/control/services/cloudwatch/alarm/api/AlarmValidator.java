@@ -2,6 +2,7 @@ package io.gantry.control.services.cloudwatch.alarm.api;
 
 import io.gantry.common.model.Arn;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.metric.NodeMetrics;
 import io.gantry.control.aws.metric.Prometheus;
@@ -15,6 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +31,7 @@ import software.amazon.awssdk.services.cloudwatch.model.Statistic;
 /** Validates the configuration of alarms. */
 final class AlarmValidator {
     private static final int MAX_QUERIES = 20;
+    private static final long READ_TIMEOUT_SECONDS = 10;
     private static final long HOUR_SECONDS = 3_600;
     private static final long DAY_SECONDS = 86_400;
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
@@ -143,10 +147,15 @@ final class AlarmValidator {
         CompletableFuture<?> read =
                 context.node()
                         .metrics()
-                        .query(context.region(), query.queries(), query.start(end), end);
-        if (read.isCompletedExceptionally()
-                && read.exceptionNow() instanceof AwsServiceException error) {
-            throw error;
+                        .query(
+                                context.region(),
+                                query.queries(),
+                                end.minusSeconds(query.periodSeconds()),
+                                end);
+        try {
+            var _ = read.orTimeout(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+        } catch (CompletionException failure) {
+            throw NodeCalls.error(failure);
         }
     }
 

@@ -69,7 +69,7 @@ public final class AlarmCommands {
             return invalid("An alarm of another type is named %s.".formatted(alarm.name()));
         }
         List<String> dependencies = alarm.either(_ -> List.of(), Composites::dependencies);
-        if (Composites.reaches(tx, dependencies, alarm.name())) {
+        if (Composites.closure(tx, dependencies).contains(alarm.name())) {
             return invalid("The alarm %s would depend on itself.".formatted(alarm.name()));
         }
         List<String> unknown =

@@ -63,6 +63,13 @@ public record AlarmQuery(List<MetricDataQuery> queries, int periodSeconds, int p
         return new AlarmQuery(queries, period, alarm.evaluationPeriods() + EXTRA_PERIODS);
     }
 
+    /** How long a metric must breach before the alarm notices. */
+    static long evaluationSeconds(MetricAlarm alarm) {
+        AlarmQuery query = of(alarm);
+        return (long) query.periodSeconds()
+                * Objects.requireNonNullElse(alarm.evaluationPeriods(), query.periods());
+    }
+
     /** How many consecutive evaluations span a duration. */
     static int evaluations(@Nullable Integer seconds, int interval) {
         return 1 + Math.ceilDiv(seconds == null ? 0 : seconds, interval);

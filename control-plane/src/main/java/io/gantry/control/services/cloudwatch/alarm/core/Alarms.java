@@ -7,7 +7,9 @@ import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
+import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +72,23 @@ public final class Alarms {
                 .filter(row -> row.state() == AlarmState.ALARM)
                 .map(AlarmRow::name)
                 .toList();
+    }
+
+    /** Whether a command has changed any alarm so far. */
+    @SuppressWarnings("ReferenceEquality") // A table that was not changed is the same object.
+    public static boolean changedIn(Tx tx) {
+        return tx.get(TYPE.table()) != tx.before().get(TYPE.table());
+    }
+
+    /** The longest time that one of the alarms, or one that they depend on, evaluates. */
+    public static Duration evaluationTime(View view, List<String> names) {
+        return Duration.ofSeconds(
+                Composites.closure(view, names).stream()
+                        .map(name -> find(view, name))
+                        .filter(Objects::nonNull)
+                        .mapToLong(row -> row.either(AlarmQuery::evaluationSeconds, _ -> 0L))
+                        .max()
+                        .orElse(0));
     }
 
     /** The alarms whose current state has a scaling policy as an enabled action. */

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.cloudwatch.model.ActionsSuppressedBy;
@@ -103,8 +104,8 @@ public final class Composites {
                 .toList();
     }
 
-    /** Whether an alarm is among {@code dependencies} or among what they depend on. */
-    static boolean reaches(View view, List<String> dependencies, String name) {
+    /** The given names, and those of all alarms that they depend on. */
+    static Set<String> closure(View view, List<String> dependencies) {
         var seen = new HashSet<>(dependencies);
         var open = new ArrayDeque<>(dependencies);
         while (!open.isEmpty()) {
@@ -116,7 +117,7 @@ public final class Composites {
                         .forEach(open::add);
             }
         }
-        return seen.contains(name);
+        return seen;
     }
 
     private static AlarmRow existing(View view, String name) {

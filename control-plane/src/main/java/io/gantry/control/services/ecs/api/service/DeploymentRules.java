@@ -18,6 +18,7 @@ import software.amazon.awssdk.services.ecs.model.ThresholdType;
 final class DeploymentRules {
     static final int MOST_PERCENT = 10_000;
 
+    private static final int MAX_ALARMS = 100;
     private static final int MOST_BAKE_MINUTES = 1_440;
     private static final String PATH = "deploymentConfiguration.";
     private static final Set<String> KNOWN =
@@ -91,6 +92,11 @@ final class DeploymentRules {
 
     /** Rejects what nodes of feature level 1 would ignore. */
     static void checkLevel(@Nullable DeploymentConfiguration configuration, int level) {
+        if (level < 2 && hasAlarms(configuration)) {
+            throw ApiErrors.invalid(
+                    PATH
+                            + "alarms cannot be enabled until all nodes are upgraded to feature level 2.");
+        }
         if (level < 2 && Stages.apply(configuration) && Breaker.of(configuration, 0).on()) {
             throw ApiErrors.invalid(
                     PATH
@@ -111,9 +117,19 @@ final class DeploymentRules {
         within("bakeTimeInMinutes", result.bakeTimeInMinutes(), 0, MOST_BAKE_MINUTES);
         checkBreaker(result.deploymentCircuitBreaker());
         checkEarly(result.earlySuccessCriteria(), minimum);
-        if (result.alarms() != null && Boolean.TRUE.equals(result.alarms().enable())) {
-            throw Members.unsupported(PATH + "alarms.enable", true, ApiErrors::invalid);
+        if (hasAlarms(result)
+                && (result.alarms().alarmNames().isEmpty()
+                        || result.alarms().alarmNames().size() > MAX_ALARMS
+                        || result.alarms().alarmNames().contains(null))) {
+            throw ApiErrors.invalid(
+                    PATH + "alarms.alarmNames must have from 1 to " + MAX_ALARMS + " names.");
         }
+    }
+
+    private static boolean hasAlarms(@Nullable DeploymentConfiguration configuration) {
+        return configuration != null
+                && configuration.alarms() != null
+                && Boolean.TRUE.equals(configuration.alarms().enable());
     }
 
     private static void checkBreaker(@Nullable DeploymentCircuitBreaker breaker) {

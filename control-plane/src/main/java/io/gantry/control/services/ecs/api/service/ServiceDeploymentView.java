@@ -4,6 +4,7 @@ import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectSpec;
 import io.gantry.control.services.ecs.core.rollout.Breaker;
+import io.gantry.control.services.ecs.core.state.AlarmWatch;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -20,6 +21,7 @@ import software.amazon.awssdk.services.ecs.model.ContainerImage;
 import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHook;
 import software.amazon.awssdk.services.ecs.model.DeploymentLifecycleHookDetail;
 import software.amazon.awssdk.services.ecs.model.Rollback;
+import software.amazon.awssdk.services.ecs.model.ServiceDeploymentAlarms;
 import software.amazon.awssdk.services.ecs.model.ServiceDeploymentBrief;
 import software.amazon.awssdk.services.ecs.model.ServiceDeploymentCircuitBreaker;
 import software.amazon.awssdk.services.ecs.model.ServiceDeploymentRollbackMonitorsStatus;
@@ -72,6 +74,7 @@ final class ServiceDeploymentView {
                         .lifecycleStage(stage(row))
                         .deploymentConfiguration(row.configuration())
                         .rollback(rollback(row))
+                        .alarms(alarms(row))
                         .deploymentCircuitBreaker(breaker(row));
         if (staging != null) {
             builder.lifecycleHookDetails(
@@ -161,6 +164,21 @@ final class ServiceDeploymentView {
                 .failureCount(on ? failures : 0)
                 .threshold(on ? threshold : 0)
                 .build();
+    }
+
+    private @Nullable ServiceDeploymentAlarms alarms(ServiceDeployment row) {
+        AlarmWatch watch = state.state().get(AlarmWatch.TABLE, row.key());
+        return watch == null
+                ? null
+                : ServiceDeploymentAlarms.builder()
+                        .status(
+                                status(
+                                        watch.bakeMillis() > 0,
+                                        row.status().over() || !watch.monitoring(),
+                                        !watch.triggered().isEmpty()))
+                        .alarmNames(watch.names())
+                        .triggeredAlarmNames(watch.triggered())
+                        .build();
     }
 
     private static ServiceDeploymentRollbackMonitorsStatus status(

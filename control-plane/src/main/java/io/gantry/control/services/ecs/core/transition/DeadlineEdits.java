@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.core.transition;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Token;
+import io.gantry.control.services.ecs.core.state.AlarmWatch;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.ManagedDeployment;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -47,8 +48,11 @@ final class DeadlineEdits {
             case END_DRAIN -> edit.drains().end(WorkerId.parse(subject));
             case LOOK_AT_DRAIN -> edit.drains().look(WorkerId.parse(subject));
             case FORGET_TOKEN -> edit.tokenRows().remove(Token.parse(subject));
-            case FORGET_SERVICE_DEPLOYMENT ->
-                    edit.serviceDeploymentRows().remove(ServiceDeployment.Key.parse(subject));
+            case FORGET_SERVICE_DEPLOYMENT -> {
+                var key = ServiceDeployment.Key.parse(subject);
+                edit.serviceDeploymentRows().remove(key);
+                edit.tx.remove(AlarmWatch.TABLE, key);
+            }
             case END_WAIT -> edit.jobs().expire(TaskId.parse(subject));
             case END_RUN -> edit.jobs().timeOut(TaskId.parse(subject));
             case LOOK_AT_JOB -> edit.jobs().look(TaskId.parse(subject));

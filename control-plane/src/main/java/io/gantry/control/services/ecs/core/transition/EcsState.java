@@ -34,6 +34,7 @@ public final class EcsState {
                         PutExpressIngress.class,
                         ExpressIngressEdits::put);
         WorkerKeyEdits.declare(schema);
+        AlarmEdits.declare(schema);
         schema.reply("registered", EcsReply.Registered.class)
                 .reply("worker", EcsReply.WorkerRegistered.class)
                 .reply("conflict", EcsReply.Conflict.class)

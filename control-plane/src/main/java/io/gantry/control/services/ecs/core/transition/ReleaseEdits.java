@@ -86,6 +86,7 @@ final class ReleaseEdits {
                         staging,
                         edit.nowMillis);
         put(row);
+        AlarmEdits.begin(edit.tx, row);
         String error = traffic.shift(row);
         if (error != null) {
             free = diary.with(free, error);
@@ -174,7 +175,10 @@ final class ReleaseEdits {
             return false;
         }
         Integer minutes = row.configuration().bakeTimeInMinutes();
-        long bake = minutes == null ? 0 : minutes * 60_000L;
+        long bake =
+                minutes == null || minutes == 0
+                        ? AlarmEdits.bakeMillis(edit.tx, row)
+                        : minutes * 60_000L;
         if (row.times().baking() == 0 && bake > 0) {
             put(row.baking(edit.nowMillis));
             edit.due(bake, EcsDeadline.LOOK_AT_SERVICE, service.key());

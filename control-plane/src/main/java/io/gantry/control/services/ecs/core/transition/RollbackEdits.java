@@ -23,8 +23,6 @@ import io.gantry.control.services.ecs.core.state.ServiceRevision;
  *     breaker</a>
  */
 final class RollbackEdits {
-    static final String BREAKER = "ECS deployment circuit breaker: ";
-    static final String EXCEEDED = " because the circuit breaker threshold was exceeded.";
 
     private final Transaction edit;
     private final ServiceEventWriter diary;
@@ -53,7 +51,10 @@ final class RollbackEdits {
         return switch (row.status()) {
             case STOP_REQUESTED -> stopped(service);
             case ROLLBACK_REQUESTED -> stoppedAndBack(service);
-            default -> isTripped(service) ? tripped(service, row) : service;
+            default -> {
+                DeploymentFailure failure = DeploymentFailure.of(edit.tx, service, row);
+                yield failure == null ? service : tripped(service, row, failure);
+            }
         };
     }
 
@@ -65,28 +66,25 @@ final class RollbackEdits {
                 && primary.failed() >= breaker.threshold();
     }
 
-    private Service tripped(Service service, ServiceDeployment row) {
-        Breaker breaker = breaker(service);
+    private Service tripped(Service service, ServiceDeployment row, DeploymentFailure failure) {
         Deployment primary = service.primary();
         Service failed =
-                diary.failed(
-                        failed(service, BREAKER + "tasks failed to start."),
-                        primary.id(),
-                        "tasks failed to start");
+                diary.failed(failed(service, failure.reason()), primary.id(), failure.cause());
         if (row.rollingBack()) {
             return releases.end(
                     failed,
                     Status.ROLLBACK_FAILED,
-                    "Service deployment rollback failed" + EXCEEDED);
+                    "Service deployment rollback failed" + failure.because());
         }
-        releases.put(row.tried(new Trial(primary.failed(), breaker.threshold(), true)));
-        return breaker.rollsBack()
+        releases.put(row.tried(failure.trial()));
+        return failure.rollsBack()
                 ? back(
                         failed,
-                        "Service deployment rolled back" + EXCEEDED,
-                        BREAKER,
+                        "Service deployment rolled back" + failure.because(),
+                        failure.prefix(),
                         service.course().completed())
-                : releases.end(failed, Status.STOPPED, "Service deployment stopped" + EXCEEDED);
+                : releases.end(
+                        failed, Status.STOPPED, "Service deployment stopped" + failure.because());
     }
 
     /** The primary deployment has failed, and starts no more tasks. */

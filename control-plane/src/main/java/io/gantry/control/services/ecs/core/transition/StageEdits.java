@@ -1,7 +1,6 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
-import io.gantry.control.services.ecs.core.rollout.Breaker;
 import io.gantry.control.services.ecs.core.rollout.Fleet;
 import io.gantry.control.services.ecs.core.rollout.Stages;
 import io.gantry.control.services.ecs.core.rollout.Step;
@@ -90,8 +89,10 @@ final class StageEdits {
         if (staging == null) {
             return service;
         }
-        if (!staging.back() && RollbackEdits.isTripped(service)) {
-            return tripped(service, row, staging);
+        DeploymentFailure failure =
+                staging.back() ? null : DeploymentFailure.of(edit.tx, service, row);
+        if (failure != null) {
+            return tripped(service, row, staging, failure);
         }
         long now = edit.nowMillis;
         var traffic = new TrafficEdits(edit);
@@ -133,29 +134,22 @@ final class StageEdits {
     /**
      * Without a rollback, the revisions stay side by side, so that the earlier one is maintained.
      */
-    private Service tripped(Service service, ServiceDeployment row, Staging staging) {
-        Breaker breaker = RollbackEdits.breaker(service);
-        releases.put(
-                row.tried(
-                        new ServiceDeployment.Trial(
-                                service.primary().failed(), breaker.threshold(), true)));
+    private Service tripped(
+            Service service, ServiceDeployment row, Staging staging, DeploymentFailure failure) {
+        releases.put(row.tried(failure.trial()));
         Service failed =
                 diary.failed(
-                        rollbacks.failed(service, RollbackEdits.BREAKER + "tasks failed to start."),
-                        target(row),
-                        "tasks failed to start");
-        if (breaker.rollsBack() && staging.blue() != 0) {
+                        rollbacks.failed(service, failure.reason()), target(row), failure.cause());
+        if (failure.rollsBack() && staging.blue() != 0) {
             return back(
                     failed,
                     staging,
-                    "Service deployment rolled back" + RollbackEdits.EXCEEDED,
-                    RollbackEdits.BREAKER);
+                    "Service deployment rolled back" + failure.because(),
+                    failure.prefix());
         }
         Service ended =
                 releases.end(
-                        failed,
-                        Status.STOPPED,
-                        "Service deployment stopped" + RollbackEdits.EXCEEDED);
+                        failed, Status.STOPPED, "Service deployment stopped" + failure.because());
         return ended.with(ended.course().sideBySide());
     }
 
