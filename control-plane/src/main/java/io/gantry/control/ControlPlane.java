@@ -213,7 +213,8 @@ public final class ControlPlane implements AutoCloseable {
                                         ProgramProvider.of(config.machines(), joinCalls)),
                                 address -> outbound.get(address, Duration.ofSeconds(5)),
                                 tls,
-                                config.dnsDomain()));
+                                config.dnsDomain(),
+                                config.scalingTiming()));
         Sessions sessions = logic.ecs().sessions();
 
         metrics.state(() -> ClusterState.of(raft.state()));

@@ -5,6 +5,7 @@ import io.gantry.common.config.Settings;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.machines.MachinesConfig;
+import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.core.gate.Throttling;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import java.net.URI;
@@ -54,6 +55,7 @@ public record ControlPlaneConfig(
         String account,
         Auth auth,
         Iam iam,
+        Timing scalingTiming,
         @Nullable String dnsDomain,
         Path rootCredentials,
         Duration stoppedTaskRetention,
@@ -271,6 +273,7 @@ public record ControlPlaneConfig(
                 account,
                 settings.choice("AUTH", Auth.class, Auth.SIGV4),
                 settings.choice("IAM", Iam.class, Iam.LENIENT),
+                settings.choice("SCALING_TIMING", Timing.class, Timing.FAST),
                 dnsDomain(settings),
                 settings.path("ROOT_CREDENTIALS", data.resolve("root-credentials")),
                 retention(settings),

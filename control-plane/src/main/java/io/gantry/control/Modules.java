@@ -15,6 +15,9 @@ import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.acm.AcmModule;
 import io.gantry.control.services.acm.core.AcmState;
+import io.gantry.control.services.applicationautoscaling.ScalingModule;
+import io.gantry.control.services.applicationautoscaling.core.ScalingState;
+import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.autoscaling.AutoScalingModule;
 import io.gantry.control.services.autoscaling.controller.MachineProvider;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
@@ -86,6 +89,7 @@ public final class Modules implements Schema.Source {
         SnsState.declare(schema);
         EventBridgeState.declare(schema);
         SchedulerState.declare(schema);
+        ScalingState.declare(schema);
         JoinGrant.declare(schema);
         AutoScalingState.declare(schema);
     }
@@ -97,10 +101,12 @@ public final class Modules implements Schema.Source {
             MachineProvider machines,
             DocumentFetcher documents,
             NodeTls tls,
-            @Nullable String dnsDomain) {
+            @Nullable String dnsDomain,
+            Timing scalingTiming) {
         return List.of(
                 ecs,
                 new CodeDeployModule(node, ecs),
+                new ScalingModule(node, scalingTiming),
                 new StsModule(
                         node,
                         new Authorizer(node.replica(), node.clock(), principals()),

@@ -14,6 +14,7 @@ import io.gantry.control.kernel.raft.Release;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.util.List;
@@ -40,11 +41,12 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
             EcsModule.Settings ecs,
             DocumentFetcher documents,
             NodeTls tls,
-            @Nullable String dnsDomain) {
+            @Nullable String dnsDomain,
+            Timing scalingTiming) {
         /** For a node without a network. */
         public Choices(
                 Supplier<InstallationIdentity> identity, Policy policy, EcsModule.Settings ecs) {
-            this(identity, policy, ecs, DocumentFetcher.OFFLINE, NodeTls.off(), null);
+            this(identity, policy, ecs, DocumentFetcher.OFFLINE, NodeTls.off(), null, Timing.FAST);
         }
     }
 
@@ -67,7 +69,8 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
                         choices.ecs().machines(),
                         choices.documents(),
                         choices.tls(),
-                        choices.dnsDomain());
+                        choices.dnsDomain(),
+                        choices.scalingTiming());
         CommandLog commands = node.commands();
         Timers leader = node.loops().leader();
         new ControllerRunner(

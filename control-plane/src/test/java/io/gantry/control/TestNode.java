@@ -23,6 +23,7 @@ import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.autoscaling.controller.MachineProvider;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.common.Endpoints;
@@ -132,7 +133,8 @@ public final class TestNode {
                                 ecs,
                                 address -> documents.fetch(address),
                                 tls,
-                                dnsDomain));
+                                dnsDomain,
+                                Timing.FAST));
         dispatcher =
                 new Dispatcher(
                         unverified(new Callers(log, time, Modules.principals())),

@@ -19,6 +19,12 @@ public record TargetGroupConfig(
         HealthCheck healthCheck,
         List<Target> targets) {
     /**
+     * The attribute by which requests wait for the first healthy target. While any wait, a data
+     * plane sends a {@link TargetReport} whose key is the group's ARN.
+     */
+    public static final String HOLD_REQUESTS = "gantry.hold_requests";
+
+    /**
      * A registered target.
      *
      * @param key identifies this registration; a reused address gets another key

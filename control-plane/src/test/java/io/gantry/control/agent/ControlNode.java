@@ -10,6 +10,7 @@ import io.gantry.control.PrometheusConfig;
 import io.gantry.control.StorageConfig;
 import io.gantry.control.TlsConfig;
 import io.gantry.control.machines.MachinesConfig;
+import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.core.gate.Throttling;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -101,6 +102,7 @@ final class ControlNode implements AutoCloseable {
                         "123456789012",
                         auth,
                         ControlPlaneConfig.Iam.LENIENT,
+                        Timing.FAST,
                         null,
                         key,
                         Duration.ofHours(1),

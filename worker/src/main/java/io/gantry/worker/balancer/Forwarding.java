@@ -121,7 +121,11 @@ final class Forwarding {
             request.headers().remove("expect");
             response.writeContinue();
         }
-        attempt(503);
+        if (group.holdsRequests()) {
+            group.held.add(exchange, () -> attempt(503));
+        } else {
+            attempt(503);
+        }
     }
 
     /** Responds with the given status if no target is left to try. */
@@ -364,6 +368,7 @@ final class Forwarding {
     }
 
     private void finished() {
+        group.held.remove(exchange);
         if (target != null && !answered && response.getStatusCode() == 504) {
             group.observe(target, false);
         }

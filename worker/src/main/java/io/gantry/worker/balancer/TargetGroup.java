@@ -24,7 +24,10 @@ final class TargetGroup {
     /** Lets requests finish that began just before a target with no deregistration delay left. */
     private static final long REMOVAL_GRACE_MILLIS = 2_000;
 
+    private static final long EXTRA_CHECK_MILLIS = 250;
+
     final String token;
+    final HeldRequests held;
 
     /** Null for the group of a load balancer. */
     final @Nullable ServiceConnectGroup endpoint;
@@ -39,9 +42,13 @@ final class TargetGroup {
     private List<Upstream> eligible = List.of();
     private long turn;
 
+    /** Whether no target has been healthy since the group had none. */
+    private boolean cold = true;
+
     TargetGroup(Balancer balancer, TargetGroupConfig config) {
         this.balancer = balancer;
         this.config = config;
+        held = new HeldRequests(balancer::report);
         token = StickyCookie.token(config.arn());
         String discoveryName = config.attributes().get(ServiceConnectAttributes.DISCOVERY_NAME);
         endpoint = discoveryName == null ? null : new ServiceConnectGroup();
@@ -73,6 +80,9 @@ final class TargetGroup {
                 stopChecks(upstream);
                 scheduleCheck(upstream, 1);
             }
+            if (known == null && cold && holdsRequests()) {
+                checkUntilReady(upstream);
+            }
         }
         for (Upstream upstream : leaving.values()) {
             remove(upstream);
@@ -82,13 +92,47 @@ final class TargetGroup {
                 balancer.after(REMOVAL_GRACE_MILLIS, _ -> upstream.abortTraffic());
             }
         }
+        updateEligible();
+    }
+
+    private void updateEligible() {
         eligible = choice.eligible(List.copyOf(targets.values()));
+        cold = eligible.isEmpty() || (cold && eligible.stream().noneMatch(Upstream::healthy));
+        if (!holdsRequests()) {
+            held.release();
+        }
+    }
+
+    /** Whether a new request has to wait for a target. */
+    boolean holdsRequests() {
+        return cold && attributes.flag(TargetGroupConfig.HOLD_REQUESTS, false);
+    }
+
+    /** Checks a new target often while requests wait. Only a success counts. */
+    private void checkUntilReady(Upstream upstream) {
+        if (!holdsRequests() || !targets.containsValue(upstream) || upstream.draining()) {
+            return;
+        }
+        Runnable again = () -> balancer.after(EXTRA_CHECK_MILLIS, _ -> checkUntilReady(upstream));
+        if (held.isEmpty()) {
+            again.run();
+            return;
+        }
+        HealthProbe.run(balancer, this, upstream)
+                .onSuccess(
+                        result -> {
+                            if (result.passed()) {
+                                onCheck(upstream, result);
+                            }
+                            again.run();
+                        });
     }
 
     /** Stops the checks; traffic under way continues. */
     void close() {
         List.copyOf(targets.values()).forEach(this::remove);
         eligible = List.of();
+        held.release();
     }
 
     private void remove(Upstream upstream) {
@@ -169,6 +213,14 @@ final class TargetGroup {
     }
 
     Stream<TargetReport> reports() {
+        return held.isEmpty()
+                ? checkResults()
+                : Stream.concat(
+                        checkResults(),
+                        Stream.of(new TargetReport(config.arn(), false, null, null)));
+    }
+
+    private Stream<TargetReport> checkResults() {
         return targets.values().stream()
                 .mapMulti(
                         (upstream, reports) -> {
@@ -227,7 +279,7 @@ final class TargetGroup {
             return;
         }
         startSlowly(upstream, wasHealthy);
-        eligible = choice.eligible(List.copyOf(targets.values()));
+        updateEligible();
         if (wasHealthy
                 && !eligible.contains(upstream)
                 && !isHttp()

@@ -31,6 +31,7 @@ public final class BalancerConfigs {
                     ElbState.RULES.table(),
                     ElbState.GROUPS.table(),
                     Targets.TABLE,
+                    RequestHolds.TABLE,
                     Deliveries.SOURCES.table(),
                     Deliveries.DESTINATIONS.table(),
                     Deliveries.DELIVERIES.table(),
@@ -118,7 +119,10 @@ public final class BalancerConfigs {
                 group.targetGroupArn(),
                 Protocol.valueOf(group.protocolAsString()),
                 group.protocolVersion(),
-                Attributes.withDefaults(Attributes.of(group), row.attributes()),
+                RequestHolds.addTo(
+                        view,
+                        group.targetGroupArn(),
+                        Attributes.withDefaults(Attributes.of(group), row.attributes())),
                 healthCheck(group),
                 Targets.ofGroup(view, group.targetGroupArn())
                         .map(

@@ -136,6 +136,7 @@ public final class ElbState {
         BalancerAddresses.declare(schema);
         ElbCommands.declare(schema);
         Targets.declare(schema);
+        RequestHolds.declare(schema);
     }
 
     private static Rejected inUse(String type, String arn) {

@@ -124,7 +124,7 @@ public record TaskSet(
      * The configuration of its service with what the set has of its own. The percentages are always
      * the standard ones: in ECS they count only for the replacement of tasks, not for deployments.
      */
-    software.amazon.awssdk.services.ecs.model.Service applied(
+    public software.amazon.awssdk.services.ecs.model.Service applied(
             software.amazon.awssdk.services.ecs.model.Service service) {
         return carried(service).toBuilder()
                 .deploymentConfiguration((DeploymentConfiguration) null)

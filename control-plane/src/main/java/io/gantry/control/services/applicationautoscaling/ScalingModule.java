@@ -1,0 +1,45 @@
+package io.gantry.control.services.applicationautoscaling;
+
+import io.gantry.common.wire.Api;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.services.applicationautoscaling.api.Forecasts;
+import io.gantry.control.services.applicationautoscaling.api.ScalableTargets;
+import io.gantry.control.services.applicationautoscaling.api.ScalingPermissions;
+import io.gantry.control.services.applicationautoscaling.api.ScalingPolicies;
+import io.gantry.control.services.applicationautoscaling.api.ScheduledActions;
+import io.gantry.control.services.applicationautoscaling.controller.ScalingLoop;
+import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
+import java.util.List;
+
+/**
+ * Serves Application Auto Scaling for ECS services.
+ *
+ * @param timing of the targets that have no tag for it
+ */
+public record ScalingModule(NodeContext node, Timing timing) implements ServiceModule {
+    @Override
+    public List<Api> apis() {
+        var operations =
+                new Operations(
+                        node, Api.json("application-autoscaling", "AnyScaleFrontendService"));
+        ScalableTargets.serve(operations);
+        ScalingPolicies.serve(operations);
+        ScheduledActions.serve(operations);
+        Forecasts.serve(operations);
+        return List.of(operations.api());
+    }
+
+    @Override
+    public Permissions permissions() {
+        return ScalingPermissions.declare();
+    }
+
+    @Override
+    public List<Controller> controllers() {
+        return List.of(ScalingLoop.create(node, timing));
+    }
+}

@@ -1,0 +1,40 @@
+package io.gantry.control.services.applicationautoscaling.core;
+
+import io.gantry.control.aws.schedule.Schedule;
+import software.amazon.awssdk.services.applicationautoscaling.model.ScheduledAction;
+
+/**
+ * A scheduled action.
+ *
+ * @param dueMillis its next occurrence; {@link Long#MAX_VALUE} if there is none
+ */
+public record ActionRow(ScheduledAction action, long dueMillis) {
+    /**
+     * Schedules the first occurrence from now on. A rate starts at the start time, or else now.
+     *
+     * @throws IllegalArgumentException if the schedule or time zone is invalid
+     */
+    public static ActionRow first(ScheduledAction action, long nowMillis) {
+        long origin = action.startTime() == null ? nowMillis : action.startTime().toEpochMilli();
+        return new ActionRow(action, origin).after(Math.max(origin, nowMillis) - 1);
+    }
+
+    /** Schedules the first occurrence later than a time. */
+    public ActionRow after(long millis) {
+        long next =
+                Schedule.parse(action.schedule(), action.timezone())
+                        .next(millis, dueMillis)
+                        .orElse(Long.MAX_VALUE);
+        boolean ended = action.endTime() != null && next > action.endTime().toEpochMilli();
+        return new ActionRow(action, ended ? Long.MAX_VALUE : next);
+    }
+
+    /** The last occurrence that is due; several are after an outage. */
+    public long lastDue(long nowMillis) {
+        long last = dueMillis;
+        for (ActionRow next = after(last); next.dueMillis <= nowMillis; next = after(last)) {
+            last = next.dueMillis;
+        }
+        return last;
+    }
+}

@@ -1,0 +1,61 @@
+package io.gantry.control.services.applicationautoscaling.core.decision;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** How many tasks a service had recently, so that a datapoint is multiplied by its own count. */
+public record TaskHistory(List<TaskHistory.Entry> entries) {
+    private static final long KEPT_MILLIS = 20 * 60_000;
+
+    /**
+     * The counts from a time on. The first entry also stands for all earlier times.
+     *
+     * @param serving tasks that run, are healthy and are not stopping
+     * @param running tasks that can contribute to a metric
+     */
+    public record Entry(long sinceMillis, int serving, int running) {}
+
+    /** The history of a new leader, which knows only the last change. */
+    public static TaskHistory begin(Entry now, Change last) {
+        if (!last.isWithin(180, now.sinceMillis())) {
+            return new TaskHistory(List.of(now));
+        }
+        var before =
+                new Entry(
+                        0,
+                        Math.min(now.serving(), last.from()),
+                        Math.max(now.running(), last.from()));
+        return new TaskHistory(List.of(before, now));
+    }
+
+    public TaskHistory plus(Entry next) {
+        Entry newest = entries.getLast();
+        if (newest.serving() == next.serving() && newest.running() == next.running()) {
+            return this;
+        }
+        return new TaskHistory(
+                Stream.concat(
+                                during(next.sinceMillis() - KEPT_MILLIS, Long.MAX_VALUE),
+                                Stream.of(next))
+                        .toList());
+    }
+
+    int minServing(long fromMillis, long toMillis) {
+        return during(fromMillis, toMillis).mapToInt(Entry::serving).min().orElseThrow();
+    }
+
+    int maxRunning(long fromMillis, long toMillis) {
+        return during(fromMillis, toMillis).mapToInt(Entry::running).max().orElseThrow();
+    }
+
+    private Stream<Entry> during(long fromMillis, long toMillis) {
+        return IntStream.range(0, entries.size())
+                .filter(i -> i == 0 || entries.get(i).sinceMillis() <= toMillis)
+                .filter(
+                        i ->
+                                i == entries.size() - 1
+                                        || entries.get(i + 1).sinceMillis() > fromMillis)
+                .mapToObj(entries::get);
+    }
+}
