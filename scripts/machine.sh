@@ -91,6 +91,10 @@ prepare_bench() {
             require_engine
             start_dockerd
             ;;
+        autoscale)
+            require_engine
+            start_dockerd
+            ;;
         proxy)
             require_commands haproxy:haproxy wrk:wrk openssl:openssl
             ;;

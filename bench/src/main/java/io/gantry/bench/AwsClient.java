@@ -15,19 +15,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Calls the CloudWatch Logs and EC2 APIs of a local node. */
+/** Calls the CloudWatch Logs, Application Auto Scaling, EC2 and ELB APIs of a local node. */
 record AwsClient(Api api) {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     JsonObject logs(String operation, JsonObject input) throws IOException, InterruptedException {
-        var headers =
-                Map.of(
-                        "Content-Type",
-                        "application/x-amz-json-1.1",
-                        "X-Amz-Target",
-                        "Logs_20140328." + operation);
-        return new JsonObject(post("logs", headers, input.toBuffer().getBytes()));
+        return json("logs", "Logs_20140328." + operation, input);
+    }
+
+    JsonObject scaling(String operation, JsonObject input)
+            throws IOException, InterruptedException {
+        return json("application-autoscaling", "AnyScaleFrontendService." + operation, input);
+    }
+
+    private JsonObject json(String service, String target, JsonObject input)
+            throws IOException, InterruptedException {
+        var headers = Map.of("Content-Type", "application/x-amz-json-1.1", "X-Amz-Target", target);
+        return new JsonObject(post(service, headers, input.toBuffer().getBytes()));
     }
 
     /**
@@ -35,22 +40,27 @@ record AwsClient(Api api) {
      * the response.
      */
     List<String> ec2(String query, String element) throws IOException, InterruptedException {
-        var headers = Map.of("Content-Type", "application/x-www-form-urlencoded");
-        String response =
-                post(
-                        "ec2",
-                        headers,
-                        ("Version=2016-11-15&Action=" + query).getBytes(StandardCharsets.UTF_8));
-        List<String> values =
-                Pattern.compile("<" + element + ">([^<]*)<")
-                        .matcher(response)
-                        .results()
-                        .map(match -> match.group(1))
-                        .toList();
+        List<String> values = query("ec2", "Version=2016-11-15&Action=" + query, element);
         if (values.isEmpty()) {
-            throw new IOException("no " + element + " in " + response);
+            throw new IOException("no " + element + " in the response to " + query);
         }
         return values;
+    }
+
+    /** The same for an ELB action, whose response may have no such element. */
+    List<String> elb(String query, String element) throws IOException, InterruptedException {
+        return query("elasticloadbalancing", "Version=2015-12-01&Action=" + query, element);
+    }
+
+    private List<String> query(String service, String form, String element)
+            throws IOException, InterruptedException {
+        var headers = Map.of("Content-Type", "application/x-www-form-urlencoded");
+        String response = post(service, headers, form.getBytes(StandardCharsets.UTF_8));
+        return Pattern.compile("<" + element + ">([^<]*)<")
+                .matcher(response)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
     }
 
     private String post(String service, Map<String, String> headers, byte[] body)

@@ -19,7 +19,8 @@ import picocli.CommandLine.Command;
             ScaleBench.class,
             LogsBench.class,
             NetworkBench.class,
-            ProxyBench.class
+            ProxyBench.class,
+            AutoscaleBench.class
         })
 public final class BenchCommand {
     BenchCommand() {}

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,9 +17,15 @@ import java.util.concurrent.TimeUnit;
  * @param home of the installation
  * @param program that it calls
  * @param java home of the Java that the program runs on
+ * @param settings further environment variables
  */
-public record GantryScript(Path directory, Path home, Path program, Path java) {
+public record GantryScript(
+        Path directory, Path home, Path program, Path java, Map<String, String> settings) {
     private static final Duration LIMIT = Duration.ofMinutes(5);
+
+    public GantryScript(Path directory, Path home, Path program, Path java) {
+        this(directory, home, program, java, Map.of());
+    }
 
     /** With the program as users get it, which starts faster than what was just built. */
     public static GantryScript packed(Path directory, Path home) {
@@ -45,6 +52,7 @@ public record GantryScript(Path directory, Path home, Path program, Path java) {
                         .directory(directory.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());
+        builder.environment().putAll(settings);
         builder.environment().put("GANTRY_HOME", home.toString());
         builder.environment().put("GANTRY_DISTRIBUTION", program.toString());
         builder.environment().put("GANTRY_JAVA_HOME", java.toString());

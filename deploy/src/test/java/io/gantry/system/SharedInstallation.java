@@ -34,6 +34,7 @@ final class SharedInstallation {
 
     final GantryScript gantry;
     private final int port = TestPorts.reserve(PORTS);
+    private final int prometheusPort = TestPorts.reserve();
     private final Properties credentials = new Properties();
 
     private SharedInstallation() throws IOException, InterruptedException {
@@ -45,7 +46,8 @@ final class SharedInstallation {
                         directory,
                         directory.resolve("home"),
                         Path.of(System.getProperty("gantry.distribution")),
-                        Path.of(System.getProperty("java.home")));
+                        Path.of(System.getProperty("java.home")),
+                        Map.of("GANTRY_PROMETHEUS_URL", "http://" + prometheusAddress()));
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
         Result up = gantry.run("quickstart", "--port", String.valueOf(port));
         assertThat(up.code()).as(up.output()).isZero();
@@ -67,6 +69,11 @@ final class SharedInstallation {
         } catch (IOException | InterruptedException failure) {
             System.err.println("The shared installation did not stop: " + failure);
         }
+    }
+
+    /** Where the nodes expect a Prometheus; a test that needs one starts it. */
+    String prometheusAddress() {
+        return "127.0.0.1:" + prometheusPort;
     }
 
     /** The API of a node, numbered from 1. */

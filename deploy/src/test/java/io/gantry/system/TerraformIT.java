@@ -67,6 +67,16 @@ final class TerraformIT {
         Ec2Example.run(6, directory);
     }
 
+    @Test
+    void theScalingExampleScalesWithProvider5(@TempDir Path directory) throws Exception {
+        new ScalingExample(5, directory).run();
+    }
+
+    @Test
+    void theScalingExampleScalesWithProvider6(@TempDir Path directory) throws Exception {
+        new ScalingExample(6, directory).run();
+    }
+
     private static void webExample(int provider, Path directory) throws Exception {
         String region = "eu-north-1";
         var terraform =

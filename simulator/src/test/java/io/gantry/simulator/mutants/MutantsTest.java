@@ -13,12 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Each deliberate mistake is noticed by an invariant. Each build tries two that are noticed soon;
+ * Each deliberate mistake is noticed by an invariant. Each build tries three that are noticed soon;
  * {@code -Dgantry.mutants=PATTERN} tries those with such names, and {@code -Dgantry.mutants=write}
  * all, which takes half an hour, and writes {@code docs/mutants.md}.
  */
 class MutantsTest {
-    private static final String QUICK = "memory is not reserved|a deadline stays";
+    private static final String QUICK =
+            "memory is not reserved|a deadline stays|starting tasks count";
 
     /** Asks for all mistakes, and for a page of {@code docs} about them. */
     private static final String WRITE = "write";

@@ -1,9 +1,12 @@
 package io.gantry.simulator.mutants;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import io.gantry.simulator.Outcome;
 import io.gantry.simulator.Plan;
 import io.gantry.simulator.Scenario;
 import io.gantry.simulator.Simulation;
+import io.gantry.simulator.autoscaling.ScalingSimulation;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * wrong, beginning with the name of the invariant, or nothing.
  */
 public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
-    private final Plan.Shape shape;
+    /** Names the runs of {@link ScalingSimulation} instead of a scenario. */
+    private static final String AUTOSCALING = "AUTOSCALING";
+
+    private final Plan.@Nullable Shape shape;
 
     /**
      * Reads what all runs have in common: a scenario, and pairs such as {@code faults=6} (a minute)
@@ -30,17 +36,24 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
             numbers.put(pair[0], Integer.valueOf(pair[1]));
         }
         shape =
-                new Plan.Shape(
-                        Scenario.valueOf(words[0]),
-                        numbers.getOrDefault("nodes", 3),
-                        numbers.getOrDefault("workers", 6),
-                        numbers.getOrDefault("users", 6),
-                        Duration.ofMinutes(numbers.getOrDefault("minutes", 3)),
-                        numbers.getOrDefault("faults", 2));
+                runs.equals(AUTOSCALING)
+                        ? null
+                        : new Plan.Shape(
+                                Scenario.valueOf(words[0]),
+                                numbers.getOrDefault("nodes", 3),
+                                numbers.getOrDefault("workers", 6),
+                                numbers.getOrDefault("users", 6),
+                                Duration.ofMinutes(numbers.getOrDefault("minutes", 3)),
+                                numbers.getOrDefault("faults", 2));
     }
 
     @Override
     public Map.Entry<Duration, String> apply(long seed) {
+        if (shape == null) {
+            return Map.entry(
+                    ScalingSimulation.LENGTH,
+                    words(catchThrowable(new ScalingSimulation(seed)::run)));
+        }
         Outcome outcome = new Simulation(Plan.of(seed, shape), line -> {}).run();
         return Map.entry(outcome.simulated(), words(outcome.failure()));
     }

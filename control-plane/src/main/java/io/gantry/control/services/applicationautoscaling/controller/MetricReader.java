@@ -30,6 +30,9 @@ public record MetricReader(NodeContext node, AccountRegion region, ServiceKey se
     private static final long SAMPLE_MILLIS = 5_000;
     private static final long MINUTE_MILLIS = 60_000;
 
+    /** CloudWatch's limit; larger values count as missing. */
+    private static final double MAX_VALUE = 0x1p360;
+
     /** How long a recorded sample takes to be visible on all nodes. */
     private static final long VISIBLE_MILLIS = 2_000;
 
@@ -189,7 +192,7 @@ public record MetricReader(NodeContext node, AccountRegion region, ServiceKey se
                                 new Point(
                                         result.timestamps().get(i).toEpochMilli(),
                                         result.values().get(i)))
-                .filter(point -> Double.isFinite(point.value()))
+                .filter(point -> Math.abs(point.value()) <= MAX_VALUE)
                 .toList();
     }
 
