@@ -19,7 +19,7 @@ import software.amazon.awssdk.services.route53.model.ResourceRecord;
 /** A container resolves a private zone. It asks for no other name, so nothing is forwarded. */
 @Tag("full")
 final class DnsIT {
-    private static final String REGION = "eu-south-1";
+    private static final String REGION = "af-south-1";
     private static final String NAME = "resolving";
     private static final String LOOKUP = "/bin/busybox nslookup -type=a db.app.internal.";
 

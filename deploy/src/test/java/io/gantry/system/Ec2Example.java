@@ -19,7 +19,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
 
 /** Applies {@code examples/terraform/ec2}, and scales it out and in while it serves requests. */
 final class Ec2Example {
-    private static final String REGION = "eu-west-3";
+    private static final String REGION = "il-central-1";
     private static final Path EXAMPLES = Path.of("../examples/terraform").toAbsolutePath();
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 

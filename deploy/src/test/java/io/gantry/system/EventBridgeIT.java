@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** A Terraform stack starts real tasks on schedules, logs their events and calls a webhook. */
 @Tag("full")
 final class EventBridgeIT {
-    private static final String REGION = "eu-south-1";
+    private static final String REGION = "me-south-1";
 
     private final Queue<String> posts = new ConcurrentLinkedQueue<>();
     private SharedInstallation shared;

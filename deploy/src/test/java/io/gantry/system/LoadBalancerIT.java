@@ -19,7 +19,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class LoadBalancerIT extends BalancedSite {
     private static final String REGION = "eu-north-1";
-    private static final String DRAIN_REGION = "eu-south-2";
+    private static final String DRAIN_REGION = "ap-east-1";
 
     @Test
     void noRequestFailsThroughDeploymentsAndKills() throws Exception {

@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.servicediscovery.model.HttpInstanceSummar
  * Applies {@code examples/terraform/services}, checks what its outputs describe, and destroys it.
  */
 final class ServicesExample {
-    private static final String REGION = "eu-west-3";
+    private static final String REGION = "sa-east-1";
     private static final Path EXAMPLES = Path.of("../examples/terraform").toAbsolutePath();
 
     private final SharedInstallation shared = SharedInstallation.get();

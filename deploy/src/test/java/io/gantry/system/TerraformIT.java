@@ -78,7 +78,7 @@ final class TerraformIT {
     }
 
     private static void webExample(int provider, Path directory) throws Exception {
-        String region = "eu-north-1";
+        String region = "ap-northeast-3";
         var terraform =
                 new Terraform("../../../../examples/terraform/web", provider, region, directory);
         terraform.apply();

@@ -1,4 +1,4 @@
-package io.gantry.control.admin;
+package io.gantry.control.admin; import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 
 import io.gantry.common.model.IdSource;
 import io.gantry.control.kernel.log.Replica;
@@ -32,7 +32,8 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record PlanCall(Replica replica, IdSource ids, RandomGenerator random)
         implements OperatorCall {
-    private static final int MOST_TASKS = 5_000;
+    private static final int MAX_BAKE_MINUTES = 1_440;
+private static final int MOST_TASKS = 5_000;
     private static final int MOST_PERCENT = 10_000;
 
     @Override
@@ -107,7 +108,12 @@ public record PlanCall(Replica replica, IdSource ids, RandomGenerator random)
         if (request.has("maximumPercent")) {
             after.maximumPercent(number(request, "maximumPercent", 0, MOST_PERCENT));
         }
-        return after.build();
+        if (request.has("strategy")) {
+var strategy = DeploymentStrategy.fromValue(request.path("strategy").asString(""));
+if (strategy == DeploymentStrategy.UNKNOWN_TO_SDK_VERSION) { throw OperatorRefused.invalid("'strategy' must be one of " + DeploymentStrategy.knownValues() + '.'); }
+after.strategy(strategy); }
+if (request.has("bakeTimeInMinutes")) { after.bakeTimeInMinutes(number(request, "bakeTimeInMinutes", 0, MAX_BAKE_MINUTES)); }
+return after.build();
     }
 
     private static int number(JsonNode request, String name, int standard, int most) {
