@@ -42,5 +42,15 @@ export const NAVIGATION: Record<string, [label: string, path: string, icon: Luci
 
 /** Each page is loaded when it is first opened. */
 export const PAGES: Record<string, ComponentType> = {
+    "/alarms": lazy(() => import("../pages/alarms/Alarms")),
+    "/alarms/:name": lazy(() => import("../pages/alarms/Alarm")),
+    "/audit": lazy(() => import("../pages/audit/Audit")),
+    "/balancers": lazy(() => import("../pages/balancers/Balancers")),
+    "/balancers/:name": lazy(() => import("../pages/balancers/Balancer")),
+    "/networks": lazy(() => import("../pages/networks/Networks")),
+    "/roles": lazy(() => import("../pages/roles/Roles")),
+    "/roles/:name": lazy(() => import("../pages/roles/Role")),
+    "/schedules": lazy(() => import("../pages/schedules/Schedules")),
+    "/secrets": lazy(() => import("../pages/secrets/Secrets")),
     "/clusters": lazy(() => import("../pages/clusters/Clusters")),
 };

@@ -11,32 +11,59 @@ import { useLastSegment } from "../../components/useLastSegment";
 const parse = (document = "{}"): unknown => JSON.parse(decodeURIComponent(document));
 
 async function policies(RoleName: string) {
-  const { PolicyNames = [] } = await call("iam", "listRolePolicies", { RoleName });
-  const { AttachedPolicies = [] } = await call("iam", "listAttachedRolePolicies", { RoleName });
-  return Promise.all([
-    ...PolicyNames.map(async (PolicyName) => ({ title: `Inline policy ${PolicyName}`, document: parse((await call("iam", "getRolePolicy", { RoleName, PolicyName })).PolicyDocument) })),
-    ...AttachedPolicies.map(async ({ PolicyArn, PolicyName }) => {
-      const VersionId = (await call("iam", "getPolicy", { PolicyArn })).Policy?.DefaultVersionId;
-      return { title: `Managed policy ${PolicyName}`, document: parse((await call("iam", "getPolicyVersion", { PolicyArn, VersionId })).PolicyVersion?.Document) };
-    }),
-  ]);
+    const { PolicyNames = [] } = await call("iam", "listRolePolicies", { RoleName });
+    const { AttachedPolicies = [] } = await call("iam", "listAttachedRolePolicies", { RoleName });
+    return Promise.all([
+        ...PolicyNames.map(async (PolicyName) => ({
+            title: `Inline policy ${PolicyName}`,
+            document: parse((await call("iam", "getRolePolicy", { RoleName, PolicyName })).PolicyDocument),
+        })),
+        ...AttachedPolicies.map(async ({ PolicyArn, PolicyName }) => {
+            const VersionId = (await call("iam", "getPolicy", { PolicyArn })).Policy?.DefaultVersionId;
+            return {
+                title: `Managed policy ${PolicyName}`,
+                document: parse(
+                    (await call("iam", "getPolicyVersion", { PolicyArn, VersionId })).PolicyVersion?.Document,
+                ),
+            };
+        }),
+    ]);
 }
 
 export default function Role() {
-  const RoleName = useLastSegment();
-  const role = useCall("iam", "getRole", { RoleName });
-  const held = useQuery({ queryKey: ["iam", "policies", RoleName], queryFn: () => policies(RoleName) });
-  return (
-    <Page title={RoleName} parents={[["Roles", "/roles"]]}>
-      <Loaded query={role}>
-        {({ Role }) => (
-          <>
-            <Section><Facts of={{ ARN: Role?.Arn, Created: <Time at={Role?.CreateDate} />, Description: Role?.Description, "Permissions boundary": Role?.PermissionsBoundary?.PermissionsBoundaryArn }} /></Section>
-            <Section title="Trust policy"><JsonBlock of={parse(Role?.AssumeRolePolicyDocument)} /></Section>
-            <Loaded query={held}>{(all) => all.map(({ title, document }, index) => <Section key={index} title={title}><JsonBlock of={document} /></Section>)}</Loaded>
-          </>
-        )}
-      </Loaded>
-    </Page>
-  );
+    const RoleName = useLastSegment();
+    const role = useCall("iam", "getRole", { RoleName });
+    const held = useQuery({ queryKey: ["iam", "policies", RoleName], queryFn: () => policies(RoleName) });
+    return (
+        <Page title={RoleName} parents={[["Roles", "/roles"]]}>
+            <Loaded query={role}>
+                {({ Role }) => (
+                    <>
+                        <Section>
+                            <Facts
+                                of={{
+                                    ARN: Role?.Arn,
+                                    Created: <Time at={Role?.CreateDate} />,
+                                    Description: Role?.Description,
+                                    "Permissions boundary": Role?.PermissionsBoundary?.PermissionsBoundaryArn,
+                                }}
+                            />
+                        </Section>
+                        <Section title="Trust policy">
+                            <JsonBlock of={parse(Role?.AssumeRolePolicyDocument)} />
+                        </Section>
+                        <Loaded query={held}>
+                            {(all) =>
+                                all.map(({ title, document }, index) => (
+                                    <Section key={index} title={title}>
+                                        <JsonBlock of={document} />
+                                    </Section>
+                                ))
+                            }
+                        </Loaded>
+                    </>
+                )}
+            </Loaded>
+        </Page>
+    );
 }

@@ -1,4 +1,4 @@
-package io.gantry.control.admin; import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
+package io.gantry.control.admin;
 
 import io.gantry.common.model.IdSource;
 import io.gantry.control.kernel.log.Replica;
@@ -20,6 +20,7 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
+import software.amazon.awssdk.services.ecs.model.DeploymentStrategy;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -33,7 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record PlanCall(Replica replica, IdSource ids, RandomGenerator random)
         implements OperatorCall {
     private static final int MAX_BAKE_MINUTES = 1_440;
-private static final int MOST_TASKS = 5_000;
+    private static final int MOST_TASKS = 5_000;
     private static final int MOST_PERCENT = 10_000;
 
     @Override
@@ -109,11 +110,17 @@ private static final int MOST_TASKS = 5_000;
             after.maximumPercent(number(request, "maximumPercent", 0, MOST_PERCENT));
         }
         if (request.has("strategy")) {
-var strategy = DeploymentStrategy.fromValue(request.path("strategy").asString(""));
-if (strategy == DeploymentStrategy.UNKNOWN_TO_SDK_VERSION) { throw OperatorRefused.invalid("'strategy' must be one of " + DeploymentStrategy.knownValues() + '.'); }
-after.strategy(strategy); }
-if (request.has("bakeTimeInMinutes")) { after.bakeTimeInMinutes(number(request, "bakeTimeInMinutes", 0, MAX_BAKE_MINUTES)); }
-return after.build();
+            var strategy = DeploymentStrategy.fromValue(request.path("strategy").asString(""));
+            if (strategy == DeploymentStrategy.UNKNOWN_TO_SDK_VERSION) {
+                throw OperatorRefused.invalid(
+                        "'strategy' must be one of " + DeploymentStrategy.knownValues() + '.');
+            }
+            after.strategy(strategy);
+        }
+        if (request.has("bakeTimeInMinutes")) {
+            after.bakeTimeInMinutes(number(request, "bakeTimeInMinutes", 0, MAX_BAKE_MINUTES));
+        }
+        return after.build();
     }
 
     private static int number(JsonNode request, String name, int standard, int most) {

@@ -19,13 +19,15 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Sends the records of this node, oldest first, one a line. */
+/** Sends the records of this node, oldest first, one a line; with {@code last}, only that many. */
 final class AuditDownload implements OperatorDownload {
     private static final int PIECE_BYTES = 64 << 10;
+    private static final int MAX_LAST = 1_000;
     private static final String USUAL = "1h";
 
     private final AuditFiles files;
@@ -45,8 +47,12 @@ final class AuditDownload implements OperatorDownload {
     public Content open(JsonNode request) {
         Instant since = since(request.path("since").asString(USUAL));
         String name = request.path("event-name").asString("");
+        int last = request.path("last").asInt(0);
+        if (last < 0 || last > MAX_LAST) {
+            throw OperatorRefused.invalid("last must be at most " + MAX_LAST + '.');
+        }
         // Records tell the second.
-        return out -> send(since.truncatedTo(ChronoUnit.SECONDS), name, out);
+        return out -> send(since.truncatedTo(ChronoUnit.SECONDS), name, last, out);
     }
 
     private Instant since(String text) {
@@ -60,21 +66,35 @@ final class AuditDownload implements OperatorDownload {
         }
     }
 
-    private void send(Instant since, String name, OutputStream out) throws IOException {
+    private void send(Instant since, String name, int last, OutputStream out) throws IOException {
+        var latest = new ArrayDeque<String>();
         var pieces = new BufferedOutputStream(out, PIECE_BYTES);
         for (Path file : files.from(LocalDate.ofInstant(since, ZoneOffset.UTC))) {
             try (BufferedReader lines = lines(file)) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                     if (isWanted(line, since, name)) {
-                        pieces.write(redacted(line).getBytes(StandardCharsets.UTF_8));
-                        pieces.write('\n');
+                        latest.add(line);
+                    }
+                    if (latest.size() > last) {
+                        String oldest = latest.remove();
+                        if (last == 0) {
+                            write(oldest, pieces);
+                        }
                     }
                 }
             } catch (NoSuchFileException removed) {
                 // It has become too old just now.
             }
         }
+        for (String line : latest) {
+            write(line, pieces);
+        }
         pieces.flush();
+    }
+
+    private static void write(String line, OutputStream out) throws IOException {
+        out.write(redacted(line).getBytes(StandardCharsets.UTF_8));
+        out.write('\n');
     }
 
     /** Files of feature level 1 hold the secrets of created access keys. */
