@@ -82,7 +82,25 @@ unpack_unstable() (
     for package in ./*.deb; do dpkg -x "$package" root || exit; done
 )
 
+# Unpacks Debian's Prometheus, once. Installing the package would start a server.
+install_prometheus() {
+    local target=$GANTRY_TEST_TOOLS/prometheus log=$GANTRY_HOME/logs/prometheus.log
+    if [ -x "$target/usr/bin/promtool" ]; then return; fi
+    printf 'Installing Prometheus\n'
+    mkdir -p -- "$target"
+    if ! (
+        cd -- "$target" && apt-get -q download prometheus || exit
+        # Newer releases of Debian have promtool in a package of its own.
+        if apt-cache show promtool; then apt-get -q download promtool || exit; fi
+        for package in ./*.deb; do dpkg -x "$package" . && rm -- "$package" || exit; done
+    ) >"$log" 2>&1; then
+        tail -n 5 -- "$log" >&2
+        setup_failed "Installing Prometheus failed, see $log."
+    fi
+}
+
 install_full_tools() {
+    install_prometheus
     install_terraform 5.100.0
     install_terraform 6.46.0
     conda_install seaweedfs seaweedfs

@@ -65,6 +65,10 @@ credentials-file: /etc/gantry/credentials
 # From the end of a task to the removal of its containers.
 #cleanup-wait: 3h
 
+# Where Prometheus reads the usage of containers. Outside the loopback, it needs a token.
+#metrics-address: 127.0.0.1:8704
+#metrics-token: secret
+
 # Where containers ask for metadata, statistics and credentials: on this port of the bridge's
 # gateway, 0 for nowhere, and, as root, at 169.254.170.2, which SDKs expect.
 #metadata-port: 51679

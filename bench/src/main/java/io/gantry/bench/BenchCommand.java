@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
             StartBench.class,
             ScaleBench.class,
             LogsBench.class,
+            MetricsBench.class,
             NetworkBench.class,
             ProxyBench.class,
             AutoscaleBench.class

@@ -125,7 +125,7 @@ final class PlacementBench implements Callable<Integer> {
         Scratch.await("all tasks", () -> acknowledged(group) >= all ? all : null);
     }
 
-    private static long acknowledged(RaftGroup group) {
+    static long acknowledged(RaftGroup group) {
         try {
             long sum = 0;
             for (Child node : group.nodes()) {

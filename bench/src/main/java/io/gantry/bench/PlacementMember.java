@@ -9,6 +9,7 @@ import io.gantry.control.NodeLogic;
 import io.gantry.control.NodeLogic.Choices;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.crypto.Keyring;
+import io.gantry.control.aws.metric.NodeMetrics;
 import io.gantry.control.http.OutboundClient;
 import io.gantry.control.http.OutboundPolicy;
 import io.gantry.control.kernel.live.HazelcastLiveStore;
@@ -18,6 +19,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.ecs.agent.Telemetry;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.ecs.controller.HttpWebhooks;
@@ -27,9 +29,11 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One process of {@link PlacementBench}: a node of the control plane with everything that it does
@@ -49,8 +53,14 @@ final class PlacementMember {
     private final IdSource ids = new IdSource(Clock.system(), random);
     private final RaftNode node;
     private final Agents agents;
+    private final Telemetry telemetry;
+    private final NodeMetrics metrics;
+    private @Nullable Reports reports;
 
-    private PlacementMember(RaftNode node, Agents agents) {
+    private PlacementMember(
+            RaftNode node, Agents agents, Telemetry telemetry, NodeMetrics metrics) {
+        this.telemetry = telemetry;
+        this.metrics = metrics;
         this.node = node;
         this.agents = agents;
     }
@@ -95,7 +105,10 @@ final class PlacementMember {
                             node::commonLevel,
                             new Choices(() -> REALM, Policy.DEFAULT, ecs));
             try (var agents = new Agents(logic.ecs().channels())) {
-                Child.serve(new PlacementMember(node, agents)::answer);
+                Child.serve(
+                        new PlacementMember(
+                                        node, agents, logic.ecs().telemetry(), context.metrics())
+                                ::answer);
             }
         }
     }
@@ -126,6 +139,18 @@ final class PlacementMember {
                                             number(words, 1),
                                             number(words, 2)));
             case "begin" -> begin(number(words, 1), number(words, 2), number(words, 3));
+            case "encode" -> {
+                node.catchUp().get();
+                reports =
+                        new Reports(
+                                ClusterState.of(node.state()), number(words, 1), number(words, 2));
+                yield "done";
+            }
+            case "report" ->
+                    String.valueOf(
+                            Objects.requireNonNull(reports).cores(telemetry, number(words, 1)));
+            case "sequence" -> String.valueOf(node.state().sequence());
+            case "sampled" -> String.valueOf(Reports.sampledTasks(metrics));
             case "acknowledged" -> String.valueOf(agents.acknowledged());
             default -> throw new IllegalArgumentException(words.toString());
         };

@@ -11,6 +11,7 @@ import io.gantry.common.wire.SigV4;
 import io.gantry.control.ControlPlaneConfig.Auth;
 import io.gantry.control.ControlPlaneConfig.Peer;
 import io.gantry.control.NodeLogic.Choices;
+import io.gantry.control.admin.Advise;
 import io.gantry.control.admin.DrainWorker;
 import io.gantry.control.admin.FaultCalls;
 import io.gantry.control.admin.InterruptWorker;
@@ -44,7 +45,9 @@ import io.gantry.control.kernel.raft.Release;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.machines.ProgramProvider;
+import io.gantry.control.metrics.Audience;
 import io.gantry.control.metrics.Metrics;
+import io.gantry.control.metrics.WorkloadCollector;
 import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorDownload;
@@ -232,7 +235,10 @@ public final class ControlPlane implements AutoCloseable {
         closing.on(virtualThreads::shutdownNow);
         Vertx vertx = security.port().newVertx();
         closing.on(() -> vertx.close().await());
-        var pages = new Pages(config.node(), raft, metrics);
+        Audience audience = Audience.of(config.tls().statusToken());
+        metrics.workloads(
+                new WorkloadCollector(raft::state, logic.ecs().telemetry(), clock, audience));
+        var pages = new Pages(config.node(), raft, metrics, audience);
         var streams =
                 new Streams(
                         vertx,
@@ -274,6 +280,11 @@ public final class ControlPlane implements AutoCloseable {
         operatorCalls.putAll(new FaultCalls(raft, commands, apis, random).byName());
         operatorCalls.putAll(new SecretsKeyCalls(context).byName());
         operatorCalls.putAll(joinCalls.byName());
+        operatorCalls.put(
+                "advise",
+                new RegionalCall(
+                        raft, commands, (own, _) -> new Advise(own, context.metrics(), clock)));
+
         operatorCalls.put(
                 "rotate-root-key",
                 new SensitiveCall(

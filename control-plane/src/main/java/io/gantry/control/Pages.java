@@ -8,7 +8,9 @@ import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.RaftNode;
 import io.gantry.control.kernel.raft.RaftStats;
 import io.gantry.control.kernel.raft.Release;
+import io.gantry.control.metrics.Audience;
 import io.gantry.control.metrics.Metrics;
+import io.gantry.control.metrics.ScrapeTargets;
 import io.gantry.control.services.ecs.core.state.Cluster;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.FargatePool;
@@ -24,8 +26,10 @@ final class Pages {
     private final String node;
     private final RaftNode raft;
     private final Metrics metrics;
+    private final Audience audience;
 
-    Pages(String node, RaftNode raft, Metrics metrics) {
+    Pages(String node, RaftNode raft, Metrics metrics, Audience audience) {
+        this.audience = audience;
         this.node = node;
         this.raft = raft;
         this.metrics = metrics;
@@ -45,7 +49,26 @@ final class Pages {
                                 Map.of(),
                                 metrics.scrape().getBytes(StandardCharsets.UTF_8)),
                 "/status",
-                this::status);
+                this::status,
+                "/discovery/nodes",
+                () ->
+                        json(
+                                raft.membership().peers().stream()
+                                        .map(
+                                                peer ->
+                                                        ScrapeTargets.node(
+                                                                peer.id(),
+                                                                MemberCalls.address(peer)))
+                                        .toList()),
+                "/discovery/workers",
+                () -> json(ScrapeTargets.workers(raft.state(), audience)),
+                "/discovery/tasks",
+                () -> json(ScrapeTargets.tasks(raft.state(), audience)));
+    }
+
+    private static HttpReply json(Object value) {
+        return new HttpReply(
+                200, "application/json", Map.of(), JsonMapper.shared().writeValueAsBytes(value));
     }
 
     private static HttpReply text(int status, String text) {

@@ -29,6 +29,7 @@ import picocli.CommandLine.ParseResult;
             WorkersCommand.class,
             DrainCommand.class,
             WhyCommand.class,
+            AdviseCommand.class,
             PlanCommand.class,
             InterruptCommand.class,
             KeysCommand.class,

@@ -42,6 +42,7 @@ record Installation(
 
     private static final int STEP = 10;
     private static final int TUNNEL_PORT_OFFSET = 3;
+    private static final int METRICS_PORT_OFFSET = 4;
     private static final int ZONES = 3;
     private static final Pattern NODE = Pattern.compile("n([1-9][0-9]?)");
 
@@ -272,6 +273,7 @@ record Installation(
                 cpu: %d
                 memory: %d
                 metadata-port: %d
+                metrics-address: 127.0.0.1:%d
                 %sattributes: %s=%s
                 clock-offset-file: %s
                 """
@@ -286,6 +288,7 @@ record Installation(
                                 MIN_WORKER_CPU, machine.getAvailableProcessors() * 1_024 / workers),
                         (machine.getTotalMemorySize() >> 20) / workers,
                         worker.port(),
+                        worker.port() + METRICS_PORT_OFFSET,
                         networkSettings(worker),
                         WORKER_NAME,
                         worker.name(),

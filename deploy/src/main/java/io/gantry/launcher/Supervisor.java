@@ -33,6 +33,7 @@ final class Supervisor {
                     "GANTRY_CPU",
                     "GANTRY_MEMORY",
                     "GANTRY_METADATA_PORT",
+                    "GANTRY_METRICS_ADDRESS",
                     "GANTRY_TUNNEL_PORT",
                     "GANTRY_REGION");
 

@@ -18,6 +18,9 @@ import io.gantry.worker.docker.UsualEngine;
 import io.gantry.worker.endpoints.CredentialStore;
 import io.gantry.worker.endpoints.EndpointParts;
 import io.gantry.worker.endpoints.EndpointServer;
+import io.gantry.worker.endpoints.MetricsServer;
+import io.gantry.worker.endpoints.MetricsSettings;
+import io.gantry.worker.endpoints.MetricsText;
 import io.gantry.worker.fence.BootTime;
 import io.gantry.worker.fence.Fence;
 import io.gantry.worker.fence.FileFence;
@@ -237,6 +240,15 @@ public final class WorkerAgent implements AutoCloseable {
             tasks.sendNetworksTo(balancers::update);
         }
         logic.set(tasks);
+        MetricsSettings metrics = config.metrics();
+        if (metrics != null) {
+            MetricsServer.listen(
+                    vertx,
+                    metrics,
+                    () ->
+                            MetricsText.of(
+                                    droppedLogEvents.sum(), tasks.state(), containers.usage()));
+        }
         tasks.begin(adopt(containers));
         new Tidying(tasks::state, containers, config.images().cleanup().interval(), loop).begin();
         log.atInfo()

@@ -1,5 +1,6 @@
 package io.gantry.worker;
 
+import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.config.Settings;
 import io.gantry.common.http.CaBundle;
 import io.gantry.common.model.HostAccess;
@@ -9,6 +10,7 @@ import io.gantry.worker.docker.EngineAuth;
 import io.gantry.worker.docker.ImageSettings;
 import io.gantry.worker.docker.PullBehavior;
 import io.gantry.worker.endpoints.EndpointSettings;
+import io.gantry.worker.endpoints.MetricsSettings;
 import io.gantry.worker.lookup.LookupSettings;
 import io.gantry.worker.network.NetworkSettings;
 import io.gantry.worker.session.AccessKey;
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param gpus ids of the graphics processors that the machine offers to tasks
  * @param network for tasks in network mode awsvpc
  * @param forbidden what tasks may not have of this machine
+ * @param metrics null if Prometheus is not served
  */
 public record WorkerConfig(
         List<URI> endpoints,
@@ -66,7 +69,8 @@ public record WorkerConfig(
         LookupSettings lookups,
         List<String> gpus,
         NetworkSettings network,
-        Set<HostAccess> forbidden) {
+        Set<HostAccess> forbidden,
+        @Nullable MetricsSettings metrics) {
     private static final int LARGEST_PORT = 65_535;
     private static final int MOST_PULLS = 100;
     private static final int MOST_ATTEMPTS = 100;
@@ -95,6 +99,8 @@ public record WorkerConfig(
                     "STOP_TIMEOUT",
                     "CLEANUP_WAIT",
                     "METADATA_PORT",
+                    "METRICS_ADDRESS",
+                    "METRICS_TOKEN",
                     "INTROSPECTION_PORT",
                     "LINK_LOCAL_ENDPOINT",
                     "ENDPOINT_DIR",
@@ -170,6 +176,7 @@ public record WorkerConfig(
         String region = settings.region("REGION", "us-east-1");
         List<URI> endpoints = settings.list("ENDPOINTS", WorkerConfig::endpoint);
         Path data = settings.path("DATA_DIR");
+        MetricsSettings metrics = MetricsSettings.from(settings);
         return new WorkerConfig(
                 endpoints.isEmpty() ? List.of(URI.create("http://127.0.0.1:8700")) : endpoints,
                 settings.text("CLUSTER", "default"),
@@ -179,7 +186,7 @@ public record WorkerConfig(
                 settings.path("CREDENTIALS_FILE", data.resolve("credentials")),
                 CaBundle.file(settings),
                 settings.choice("ENGINE", Engine.class, Engine.AUTO),
-                attributes(settings, region),
+                attributes(settings, region, metrics),
                 resources(settings),
                 new HashSet<>(settings.list("RESERVED_PORTS", WorkerConfig::port)),
                 settings.choice("IMAGE_PULL_BEHAVIOR", PullBehavior.class, PullBehavior.DEFAULT),
@@ -200,7 +207,8 @@ public record WorkerConfig(
                                 "ENVIRONMENT_FILES_DIR", text -> directory(settings.expand(text)))),
                 !settings.isSet("GPUS") ? Machine.gpus() : settings.list("GPUS", WorkerConfig::gpu),
                 NetworkSettings.from(settings),
-                forbidden(settings));
+                forbidden(settings),
+                metrics);
     }
 
     private static Set<HostAccess> forbidden(Settings settings) {
@@ -291,7 +299,8 @@ public record WorkerConfig(
         return new AccessKey(id, secret, null);
     }
 
-    private static Map<String, String> attributes(Settings settings, String region) {
+    private static Map<String, String> attributes(
+            Settings settings, String region, @Nullable MetricsSettings metrics) {
         Map<String, String> attributes = new TreeMap<>();
         attributes.put("ecs.availability-zone", settings.text("ZONE", region + 'a'));
         String type = settings.text("INSTANCE_TYPE", "");
@@ -299,6 +308,9 @@ public record WorkerConfig(
             attributes.put("ecs.instance-type", type);
         }
         capacity(settings, attributes);
+        if (metrics != null) {
+            attributes.put(TcsMessage.METRICS_ADDRESS_ATTRIBUTE, metrics.toString());
+        }
         for (List<String> pair : settings.list("ATTRIBUTES", WorkerConfig::pair)) {
             attributes.put(pair.getFirst(), pair.getLast());
         }

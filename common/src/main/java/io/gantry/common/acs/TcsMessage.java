@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * since the epoch.
  */
 public sealed interface TcsMessage {
+    /** The attribute with the host and port at which a worker serves Prometheus. */
+    String METRICS_ADDRESS_ATTRIBUTE = "gantry.metrics-address";
 
     /** Agent to server: what the containers used since the last one. */
     record PublishMetricsRequest(

@@ -26,7 +26,13 @@ import org.jspecify.annotations.Nullable;
 public final class ApiPort {
     private static final AttributeKey<ApiPort> PORT = AttributeKey.valueOf("gantry.port");
     private static final AttributeKey<Boolean> AGENT = AttributeKey.valueOf("gantry.agent");
-    private static final Set<String> TOKEN_PATHS = Set.of("/metrics", "/status");
+    private static final Set<String> TOKEN_PATHS =
+            Set.of(
+                    "/metrics",
+                    "/status",
+                    "/discovery/nodes",
+                    "/discovery/workers",
+                    "/discovery/tasks");
     private static final String BEARER = "Bearer ";
     private static final HttpReply TLS_REQUIRED =
             new HttpReply(

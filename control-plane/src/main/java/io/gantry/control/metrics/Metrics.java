@@ -153,6 +153,11 @@ public final class Metrics implements Dispatcher.Observer {
         }
     }
 
+    /** Adds the metrics of clusters, services and target groups. */
+    public void workloads(WorkloadCollector collector) {
+        registry.register(collector);
+    }
+
     /** Everything, in the text format of version 0.0.4. */
     public String scrape() {
         var text = new StringWriter();

@@ -53,14 +53,7 @@ final class Introspection {
 
     /** In the text format of Prometheus. */
     private Reply metrics() {
-        return Reply.text(
-                200,
-                """
-   # HELP gantry_worker_log_events_dropped_total Log events that the awslogs driver dropped.
-   # TYPE gantry_worker_log_events_dropped_total counter
-   gantry_worker_log_events_dropped_total %s
-   """
-                        .formatted(droppedLogEvents.getAsLong()));
+        return Reply.text(200, MetricsText.ofWorker(droppedLogEvents.getAsLong()));
     }
 
     private Reply metadata() {

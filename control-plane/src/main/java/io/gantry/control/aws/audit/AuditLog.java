@@ -48,6 +48,7 @@ public final class AuditLog implements AutoCloseable {
             Set.of(
                     "members",
                     "why",
+                    "advise",
                     "plan",
                     "faults",
                     "list-keys",

@@ -54,6 +54,14 @@ public final class Telemetry {
         traffic = new TrafficMetrics(node.metrics());
     }
 
+    public TaskMetrics tasks() {
+        return tasks;
+    }
+
+    public TrafficMetrics traffic() {
+        return traffic;
+    }
+
     /** An agent, and whose it is. */
     public record Reporter(AccountRegion namespace, WorkerId worker) {}
 

@@ -18,9 +18,11 @@ import io.gantry.control.services.ecs.metric.SampleBuffer.Scope;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.cloudwatch.model.Dimension;
+import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
 /**
@@ -115,12 +117,38 @@ public final class TaskMetrics {
     }
 
     /** The tasks in the last report of each worker that still reports to this node. */
-    public synchronized List<TaskUsage> latest(Predicate<WorkerId> connected) {
+    public synchronized List<TaskUsage> latest() {
         prune(Intervals.start(clock.nowMillis()));
-        return reports.entrySet().stream()
-                .filter(entry -> connected.test(entry.getKey()))
-                .flatMap(entry -> entry.getValue().complete.stream())
-                .toList();
+        return reports.values().stream().flatMap(report -> report.complete.stream()).toList();
+    }
+
+    /** What 100 % is for a task: its reservation, or without one its container instance. */
+    public static Resources measuredAgainst(Task task, Worker worker) {
+        Resources reserved = task.footprint().resources();
+        return new Resources(
+                reserved.cpuUnits() > 0 ? reserved.cpuUnits() : worker.total().cpuUnits(),
+                reserved.memoryMib() > 0 ? reserved.memoryMib() : worker.total().memoryMib());
+    }
+
+    /** Reads a statistic of a service's {@code CPUUtilization} or {@code MemoryUtilization}. */
+    public static MetricDataQuery query(
+            ServiceKey service, String name, String statistic, int periodSeconds) {
+        List<Dimension> dimensions =
+                List.of(
+                        Dimension.builder().name("ClusterName").value(service.cluster()).build(),
+                        Dimension.builder().name("ServiceName").value(service.name()).build());
+        return MetricDataQuery.builder()
+                .id(statistic.toLowerCase(Locale.ROOT))
+                .metricStat(
+                        stat ->
+                                stat.period(periodSeconds)
+                                        .stat(statistic)
+                                        .metric(
+                                                metric ->
+                                                        metric.namespace(CPU.namespace())
+                                                                .metricName(name)
+                                                                .dimensions(dimensions)))
+                .build();
     }
 
     private void prune(long now) {
@@ -146,22 +174,10 @@ public final class TaskMetrics {
                         Double.isNaN(cpu) ? 0 : cpu,
                         Double.isNaN(memory) ? 0 : memory));
         if (service != null) {
-            // A task without a reservation is measured against its container instance.
+            Resources whole = measuredAgainst(task, worker);
             Scope scope = Scope.of(region, service);
-            add(
-                    report,
-                    scope,
-                    CPU,
-                    cpu,
-                    reserved.cpuUnits() > 0 ? reserved.cpuUnits() : worker.total().cpuUnits(),
-                    1);
-            add(
-                    report,
-                    scope,
-                    MEMORY,
-                    memory,
-                    reserved.memoryMib() > 0 ? reserved.memoryMib() : worker.total().memoryMib(),
-                    1);
+            add(report, scope, CPU, cpu, whole.cpuUnits(), 1);
+            add(report, scope, MEMORY, memory, whole.memoryMib(), 1);
         }
         long minute = report.last / Intervals.MINUTE_MILLIS;
         if (minute != report.detailedMinute

@@ -29,10 +29,15 @@ public final class TrafficMetrics {
     private record Servers(Object table, Map<Endpoint, ServiceConnectMember> byEndpoint) {}
 
     private final NodeMetrics metrics;
+    private final TrafficTotals totals = new TrafficTotals();
     private final Map<AccountRegion, Servers> servers = new ConcurrentHashMap<>();
 
     public TrafficMetrics(NodeMetrics metrics) {
         this.metrics = metrics;
+    }
+
+    public TrafficTotals totals() {
+        return totals;
     }
 
     /**
@@ -58,7 +63,13 @@ public final class TrafficMetrics {
         for (TrafficCounts counts : all) {
             Placement placement = nodes.get(counts.source());
             if (placement != null) {
-                new BalancerMetrics(metrics, root, placement, atMillis).record(counts);
+                if (new BalancerMetrics(metrics, root, placement, atMillis).record(counts)) {
+                    totals.add(
+                            new TrafficTotals.Key(
+                                    placement.region(), placement.balancerArn(), counts.target()),
+                            counts,
+                            atMillis);
+                }
                 continue;
             }
             TaskId id = TaskId.find(counts.source());

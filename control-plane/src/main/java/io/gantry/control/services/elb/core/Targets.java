@@ -14,6 +14,7 @@ import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.elb.core.TargetRow.Health;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,11 @@ public final class Targets {
                 .streamFrom(prefix)
                 .takeWhile(entry -> entry.getKey().startsWith(prefix))
                 .map(Map.Entry::getValue);
+    }
+
+    public static Map<TargetRow.Health, Long> countByHealth(View view, String groupArn) {
+        return ofGroup(view, groupArn)
+                .collect(Collectors.groupingBy(TargetRow::health, Collectors.counting()));
     }
 
     /** The targets of a task. */

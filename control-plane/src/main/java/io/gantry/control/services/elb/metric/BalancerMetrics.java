@@ -7,13 +7,11 @@ import io.gantry.control.aws.metric.NodeMetrics;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.Placement;
-import io.gantry.control.services.elb.core.TargetRow;
 import io.gantry.control.services.elb.core.TargetRow.Health;
 import io.gantry.control.services.elb.core.Targets;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
 /** Records {@code AWS/ApplicationELB} and {@code AWS/NetworkELB} for one node of a balancer. */
@@ -87,9 +85,7 @@ public final class BalancerMetrics {
     private void recordGroup(TrafficCounts counts) {
         String group = groupDimension(counts.target());
         List<String> both = List.of(BALANCER, balancer, GROUP, group);
-        Map<Health, Long> targets =
-                Targets.ofGroup(state, counts.target())
-                        .collect(Collectors.groupingBy(TargetRow::health, Collectors.counting()));
+        Map<Health, Long> targets = Targets.countByHealth(state, counts.target());
         double healthy = targets.getOrDefault(Health.HEALTHY, 0L).doubleValue();
         double unhealthy = targets.getOrDefault(Health.UNHEALTHY, 0L).doubleValue();
         MetricRecorder hosts = recorder(List.of(both));

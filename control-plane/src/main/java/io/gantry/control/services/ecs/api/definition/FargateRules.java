@@ -1,7 +1,10 @@
 package io.gantry.control.services.ecs.api.definition;
 
+import io.gantry.common.model.Resources;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,22 @@ public final class FargateRules {
     private static final int SMALLEST_CPU = 256;
 
     private FargateRules() {}
+
+    /** All valid sizes, by CPU and then by memory. */
+    public static List<Resources> sizes() {
+        var sizes = new ArrayList<Resources>();
+        MEMORY_OF_SMALLEST.forEach(memory -> sizes.add(new Resources(SMALLEST_CPU, memory)));
+        new TreeMap<>(SIZES)
+                .forEach(
+                        (cpu, range) -> {
+                            for (int memory = range.least();
+                                    memory <= range.most();
+                                    memory += range.step()) {
+                                sizes.add(new Resources(cpu, memory));
+                            }
+                        });
+        return sizes;
+    }
 
     /** Throws the first thing that keeps tasks of a definition from Fargate. */
     static void check(TaskDefinition definition, Function<String, EcsException> error) {

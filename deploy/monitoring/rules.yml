@@ -1,0 +1,64 @@
+groups:
+  - name: gantry-records
+    rules:
+      - record: service:gantry_cpu_utilization:ratio
+        expr: >
+          sum by (account, region, cluster, service) (gantry_service_cpu_used_cores{job="gantry-nodes"})
+          / (sum by (account, region, cluster, service) (gantry_service_cpu_reserved_cores{job="gantry-nodes"}) > 0)
+      - record: service:gantry_memory_utilization:ratio
+        expr: >
+          sum by (account, region, cluster, service) (gantry_service_memory_used_bytes{job="gantry-nodes"})
+          / (sum by (account, region, cluster, service) (gantry_service_memory_reserved_bytes{job="gantry-nodes"}) > 0)
+      - record: cluster:gantry_memory_reservation:ratio
+        expr: >
+          max by (account, region, cluster) (gantry_cluster_memory_reserved_bytes{job="gantry-nodes"})
+          / (max by (account, region, cluster) (gantry_cluster_memory_registered_bytes{job="gantry-nodes"}) > 0)
+
+  - name: gantry-alerts
+    rules:
+      - alert: GantryNoLeader
+        expr: absent(gantry_raft_leader{job="gantry-nodes"} == 1)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No node leads. Tasks keep running, but nothing can change.
+      - alert: GantryProcessDown
+        expr: up{job=~"gantry-nodes|gantry-workers"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer."
+      - alert: GantryDiskLow
+        expr: gantry_disk_free_bytes{job="gantry-nodes"} < 2 * 2^30
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has less than 2 GiB of free disk."
+      - alert: GantryServiceBelowDesired
+        expr: >
+          max by (account, region, cluster, service) (gantry_service_desired_tasks{job="gantry-nodes"})
+          > max by (account, region, cluster, service) (gantry_service_running_tasks{job="gantry-nodes"})
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.service }} runs too few tasks. See gantry why."
+      - alert: GantryClusterMemoryReserved
+        expr: cluster:gantry_memory_reservation:ratio > 0.9
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Tasks reserve over 90 % of the memory of {{ $labels.cluster }}."
+      - alert: GantryUnhealthyTargets
+        expr: max by (account, region, target_group) (gantry_target_group_targets{job="gantry-nodes", state="unhealthy"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.target_group }} has unhealthy targets."
+      - alert: GantryTargetErrors
+        expr: >
+          sum by (account, region, target_group) (rate(gantry_target_group_responses_total{job="gantry-nodes", code="5xx"}[5m]))
+          / sum by (account, region, target_group) (rate(gantry_target_group_responses_total{job="gantry-nodes"}[5m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Over 5 % of the responses of {{ $labels.target_group }} are 5xx."
