@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -26,10 +27,15 @@ final class ScalingExample {
     private final CloudWatchLogsClient logs;
 
     ScalingExample(int provider, Path directory) throws Exception {
+        SharedInstallation shared = SharedInstallation.get();
+        Path modules = Path.of("../examples/terraform/modules").toAbsolutePath();
+        shared.run(REGION, directory, "cp", "-R", modules.toString(), ".");
         terraform =
                 new Terraform(
-                        "../../../../examples/terraform/scaling", provider, REGION, directory);
-        SharedInstallation shared = SharedInstallation.get();
+                        "../../../../examples/terraform/scaling",
+                        provider,
+                        REGION,
+                        Files.createDirectory(directory.resolve("scaling")));
         scaling = shared.client(ApplicationAutoScalingClient.builder(), 1, REGION);
         metrics = shared.client(CloudWatchClient.builder(), 1, REGION);
         logs = shared.client(CloudWatchLogsClient.builder(), 1, REGION);
