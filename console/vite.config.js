@@ -1,6 +1,9 @@
 export default {
     base: "/console/",
+    html: { cspNonce: "CSP_NONCE" },
     build: {
+        manifest: "manifest.json",
+        cssCodeSplit: false,
         outDir: "target/classes/console",
         emptyOutDir: true,
         assetsInlineLimit: 0,

@@ -1,3 +1,4 @@
+import "./shell/styleNonce";
 import "@mantine/core/styles.css";
 import "./style.css";
 import { createTheme, MantineProvider } from "@mantine/core";
@@ -5,7 +6,7 @@ import { QueryClientProvider } from "@tanstack/react-query";
 import { createRoot } from "react-dom/client";
 import { Router } from "wouter";
 import { queries } from "./api/queries";
-import { Layout } from "./shell/Layout";
+import { App } from "./shell/App";
 
 const theme = createTheme({
     primaryColor: "indigo",
@@ -22,7 +23,7 @@ createRoot(document.getElementById("root")!).render(
     <MantineProvider theme={theme} defaultColorScheme="auto">
         <QueryClientProvider client={queries}>
             <Router base="/console">
-                <Layout />
+                <App />
             </Router>
         </QueryClientProvider>
     </MantineProvider>,

@@ -3,7 +3,7 @@ import { call } from "./calls";
 import type { Input, Operation, Output, ServiceName } from "./models";
 import { ApiError } from "./transport";
 
-const POLL_MILLIS = 5_000;
+export const POLL_MILLIS = 5_000;
 
 /** Queries are polled while the page is visible; events and actions refresh them at once. */
 export const queries = new QueryClient({

@@ -13,9 +13,12 @@ import { useDisclosure } from "@mantine/hooks";
 import { Moon, Sun } from "lucide-react";
 import { Fragment, Suspense } from "react";
 import { Link, Route, Switch, useLocation } from "wouter";
+import type { Session } from "../api/session";
 import { Empty } from "../components/DataTable";
 import { Loading } from "../components/Loaded";
 import { Page } from "../components/Page";
+import { Account, RegionChooser } from "./Account";
+import { ConnectionNotice } from "./ConnectionNotice";
 import { NAVIGATION, PAGES } from "./routes";
 
 function ThemeSwitch() {
@@ -33,7 +36,7 @@ function ThemeSwitch() {
     );
 }
 
-export function Layout() {
+export function Layout({ session }: { session: Session }) {
     const [opened, { toggle, close }] = useDisclosure();
     const [location] = useLocation();
     return (
@@ -52,7 +55,9 @@ export function Layout() {
                         </Text>
                     </Group>
                     <Group gap="xs" wrap="nowrap">
+                        <RegionChooser session={session} />
                         <ThemeSwitch />
+                        <Account session={session} />
                     </Group>
                 </Group>
             </AppShell.Header>
@@ -82,6 +87,7 @@ export function Layout() {
                 </ScrollArea>
             </AppShell.Navbar>
             <AppShell.Main>
+                <ConnectionNotice />
                 <Suspense fallback={<Loading />}>
                     <Switch>
                         {Object.entries(PAGES).map(([path, page]) => (

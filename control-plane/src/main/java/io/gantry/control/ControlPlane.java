@@ -1,4 +1,4 @@
-package io.gantry.control;
+package io.gantry.control; import io.gantry.control.admin.OperatorAccess;
 
 import io.gantry.common.model.IdSource;
 import io.gantry.common.time.Clock;
@@ -239,10 +239,7 @@ public final class ControlPlane implements AutoCloseable {
         metrics.workloads(
                 new WorkloadCollector(raft::state, logic.ecs().telemetry(), clock, audience));
         var pages = new Pages(config.node(), raft, metrics, audience);
-        var streams =
-                new Streams(
-                        vertx,
-                        authentication,
+        var console = ConsoleWiring.of(config, raft, context); var streams = new Streams(vertx, console.forStreams(authentication),
                         authorizer,
                         virtualThreads,
                         raft,
@@ -290,10 +287,10 @@ public final class ControlPlane implements AutoCloseable {
                 new SensitiveCall(
                         new RotateRootKey(raft, commands, random),
                         Set.of("id", "replacedId", "graceSeconds")));
-        operatorCalls.putAll(TlsCalls.byName(config, raft, security, peerCalls));
+        operatorCalls.put("console-link", console.browsers().linkCall()); operatorCalls.putAll(TlsCalls.byName(config, raft, security, peerCalls));
         operatorCalls.put(KeyPeers.CALL, new SensitiveCall(peerCalls.restrictCall(keys), Set.of()));
         Map<String, HttpServer.Upgrade> upgrades = new HashMap<>(streams.upgrades());
-        upgrades.putAll(channels.upgrades());
+        upgrades.putAll(channels.upgrades()); upgrades.putAll(ConsoleWiring.upgrades(streams));
         upgrades.put(
                 "/acs/ws",
                 new AcsEndpoint(
@@ -320,7 +317,7 @@ public final class ControlPlane implements AutoCloseable {
         downloads.put("snapshot", closing.on(new SaveSnapshot(raft, clock)));
         downloads.putAll(storage.downloads());
         downloads.put("audit", audit.download());
-        HttpServer http =
+        var operators = new OperatorApi(Callers.ofHome(authentication, raft), operatorCalls, downloads, audit::answered, new OperatorAccess(authorizer, Modules.permissions(modules))); var site = console.site(dispatcher, operators, authorizer, audit); HttpServer http =
                 closing.on(
                         new HttpServer(
                                 vertx,
@@ -329,15 +326,10 @@ public final class ControlPlane implements AutoCloseable {
                                 dispatcher,
                                 pages.byPath(),
                                 upgrades,
-                                new OperatorApi(
-                                        Callers.ofHome(authentication, raft),
-                                        operatorCalls,
-                                        downloads,
-                                        audit::answered,
-                                        authorizer::requireOperator),
+                                operators, site,
                                 virtualThreads,
                                 config.limits().http()));
-        closing.on(events::endStreams);
+        closing.on(events::endStreams); closing.on(site.versions());
         closing.on(() -> sessions.closeAll("the node is closing"));
         closing.on(streams);
         // First of all: until the listener closes, requests are served as by any follower.

@@ -1,4 +1,4 @@
-package io.gantry.control;
+package io.gantry.control; import io.gantry.control.aws.core.ConsoleGrant;
 
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Authorization;
@@ -90,7 +90,7 @@ public final class Modules implements Schema.Source {
         EventBridgeState.declare(schema);
         SchedulerState.declare(schema);
         ScalingState.declare(schema);
-        JoinGrant.declare(schema);
+        JoinGrant.declare(schema); ConsoleGrant.declare(schema);
         AutoScalingState.declare(schema);
     }
 

@@ -49,6 +49,9 @@ final class QuickstartCommand implements Callable<Integer> {
                 aws ecs update-service --service %s --desired-count 4
 
                 %s  %s
+
+                Console (this link signs you in once; "gantry console" prints a new one):
+                %s
                 """,
                 session.installation().controlPlane().getFirst().url(),
                 session.region(),
@@ -59,6 +62,6 @@ final class QuickstartCommand implements Callable<Integer> {
                 Sample.SERVICE,
                 Sample.SERVICE,
                 sample.url(),
-                sample.reply());
+                sample.reply(), ConsoleCommand.link(session.remote()));
     }
 }

@@ -236,7 +236,9 @@ public final class Api {
         return ec2;
     }
 
-    boolean isRest() {
+    boolean hasQueryErrors() { return targetPrefix == null && !xmlNamespace.isEmpty(); }
+
+boolean isRest() {
         return targetPrefix == null && version == null;
     }
 }

@@ -113,6 +113,19 @@ public final class Dispatcher {
         return new Exchange(request).answer();
     }
 
+/**
+ * Answers a request of an authenticated caller in JSON with the member names of the models,
+ * whatever the protocol of the service.
+ *
+ * @param service its signing name
+ */
+public HttpReply dispatch(HttpRequest request, Identity caller, String service, String operation) {
+ Api api = directory.byModels().values().stream().filter(each -> each.signingName().equals(service)).findFirst().orElse(null);
+ var exchange = new Exchange(request, new MemberJsonProtocol(api, operation));
+ exchange.identity = caller;
+ return exchange.answer();
+}
+
     /**
      * Runs an operation for a caller within this process, and blocks as its handler does.
      *
@@ -138,8 +151,9 @@ public final class Dispatcher {
         private @Nullable SdkPojo output;
 
         private Exchange(HttpRequest request) {
-            this.request = request;
-            this.protocol = Protocol.of(request, directory);
+            this(request, Protocol.of(request, directory)); }
+
+private Exchange(HttpRequest request, Protocol protocol) { this.request = request; this.protocol = protocol;
         }
 
         private HttpReply answer() {
@@ -168,7 +182,7 @@ public final class Dispatcher {
             } catch (RuntimeException | AssertionError problem) {
                 Failure failure = failure(problem);
                 String code =
-                        api != null && api.targetPrefix() == null && !api.xmlNamespace().isEmpty()
+                        api != null && api.hasQueryErrors()
                                 ? failure.queryCode()
                                 : failure.code();
                 observe(code, new Problem(code, failure.message()));
@@ -193,8 +207,7 @@ public final class Dispatcher {
             byte[] body = request.body();
             if (isCompressed()) {
                 // Signatures cover the body as sent, and strangers may not make us inflate it.
-                identity = authentication.authenticate(request);
-                body = inflated();
+                identity = identity == null ? authentication.authenticate(request) : identity; body = inflated();
             }
             Call found = protocol.call(request, body, directory);
             call = found;

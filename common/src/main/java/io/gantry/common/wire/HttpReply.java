@@ -45,7 +45,7 @@ public record HttpReply(
     }
 
     /** The same with further headers. */
-    HttpReply with(Map<String, String> more) {
+    public HttpReply with(Map<String, String> more) {
         if (more.isEmpty()) {
             return this;
         }

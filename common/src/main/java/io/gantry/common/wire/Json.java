@@ -39,7 +39,10 @@ public final class Json {
     public static final Json TEXT =
             new Json(JsonFactory.builder().streamReadConstraints(LIMITS).build());
 
-    /** As rpcv2Cbor has it. */
+    /** With the names of members in the models; those of EC2 and REST services differ on the wire. */
+static final Json MEMBER_NAMES = new Json(TEXT.factory, true);
+
+/** As rpcv2Cbor has it. */
     public static final Json CBOR =
             new Json(CBORFactory.builder().streamReadConstraints(LIMITS).build());
 
@@ -51,11 +54,13 @@ public final class Json {
 
     static final class IsoTimes extends ObjectWriteContext.Base {}
 
-    private final TokenStreamFactory factory;
+    static final class MemberNames extends ObjectWriteContext.Base {}
 
-    private Json(TokenStreamFactory factory) {
-        this.factory = factory;
-    }
+private final TokenStreamFactory factory; private final boolean memberNames;
+
+private Json(TokenStreamFactory factory) { this(factory, false); }
+
+private Json(TokenStreamFactory factory, boolean memberNames) { this.factory = factory; this.memberNames = memberNames; }
 
     /**
      * An object of the shape's class; a body without content stands for one without members. Throws
@@ -67,7 +72,7 @@ public final class Json {
         }
         try (JsonParser in = factory.createParser(ObjectReadContext.empty(), body)) {
             in.nextToken();
-            Object value = new JsonReader(in, Text.isSurelyWellFormed(body)).structure(structure);
+            Object value = new JsonReader(in, Text.isSurelyWellFormed(body), memberNames).structure(structure);
             if (in.nextToken() != null) {
                 throw WireException.malformed("Unexpected content after the end of the request");
             }
@@ -109,7 +114,7 @@ public final class Json {
      * END_OBJECT. Throws a {@link JacksonException} or {@link WireException} if it is not one.
      */
     public static <T extends SdkPojo> T read(JsonParser in, Class<T> type) {
-        return type.cast(new JsonReader(in, false).structure(Structure.of(type)));
+        return type.cast(new JsonReader(in, false, false).structure(Structure.of(type)));
     }
 
     /** An error: its code and message first, then whatever members the exception has. */
@@ -131,7 +136,7 @@ public final class Json {
     private byte[] written(Consumer<JsonGenerator> content) {
         BufferRecycler recycler = factory._getBufferRecycler();
         try (var bytes = new ByteArrayBuilder(recycler)) {
-            var context = ObjectWriteContext.empty();
+            ObjectWriteContext context = memberNames ? new MemberNames() : ObjectWriteContext.empty();
             try (JsonGenerator out = factory.createGenerator(context, bytes, JsonEncoding.UTF8)) {
                 content.accept(out);
             }

@@ -29,7 +29,7 @@ final class JsonReader {
     private static final long LARGEST_EXACT_DOUBLE = 1L << 53;
     private static final int LARGEST_SCALE = 1000;
 
-    private final JsonParser in;
+    private final JsonParser in; private final boolean memberNames;
     private final boolean wellFormed;
 
     /**
@@ -37,14 +37,14 @@ final class JsonReader {
      *
      * @param wellFormed whether all texts are known to have no half surrogate pair
      */
-    JsonReader(JsonParser in, boolean wellFormed) {
+    JsonReader(JsonParser in, boolean wellFormed, boolean memberNames) { this.memberNames = memberNames;
         this.in = in;
         this.wellFormed = wellFormed;
     }
 
     SdkPojo structure(Structure structure) {
         expect(JsonToken.START_OBJECT, "structure");
-        Map<String, Member> members = structure.members();
+        Map<String, Member> members = memberNames ? structure.byMemberName() : structure.members();
         boolean[] seen = new boolean[members.size()];
         SdkPojo builder = structure.newBuilder();
         String name = in.nextName();

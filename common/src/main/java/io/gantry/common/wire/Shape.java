@@ -1,4 +1,4 @@
-package io.gantry.common.wire;
+package io.gantry.common.wire; import java.util.stream.Collectors;
 
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -108,7 +108,9 @@ public sealed interface Shape {
             return known;
         }
 
-        private Map<String, Member> findMembers() {
+        Map<String, Member> byMemberName() { return members().values().stream().collect(Collectors.toMap(Member::memberName, member -> member)); }
+
+private Map<String, Member> findMembers() {
             List<SdkField<?>> fields = newBuilder().sdkFields();
             Traits traits = Traits.of(type);
             Map<String, Member> found = LinkedHashMap.newLinkedHashMap(fields.size());
@@ -177,7 +179,10 @@ public sealed interface Shape {
             return field.locationName();
         }
 
-        public Shape shape() {
+        /** The name in the model. */
+String memberName() { return field.memberName(); }
+
+public Shape shape() {
             return shape;
         }
 

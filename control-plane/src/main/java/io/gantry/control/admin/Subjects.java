@@ -30,8 +30,7 @@ record Subjects(ClusterState state, String cluster) {
     /** Looks for the cluster that a request names. */
     static Subjects of(Replica replica, JsonNode request) {
         ClusterState state = fresh(replica);
-        String given = last(request.path("cluster").asString(""));
-        String cluster = given.isEmpty() ? "default" : given;
+        String cluster = clusterOf(request);
         if (state.clusters().get(cluster) == null) {
             throw OperatorRefused.invalid("There is no cluster " + cluster + '.');
         }
@@ -50,7 +49,9 @@ record Subjects(ClusterState state, String cluster) {
         }
     }
 
-    private static String last(String given) {
+    static String clusterOf(JsonNode request) { String given = last(request.path("cluster").asString("")); return given.isEmpty() ? "default" : given; }
+
+static String last(String given) {
         return given.substring(given.lastIndexOf('/') + 1);
     }
 

@@ -98,9 +98,10 @@ public final class Authorizer {
      * neither denied.
      *
      * @param call such as {@code list-keys}, whose action is {@code gantry:ListKeys}
+     * @param alternative permissions that suffice in place of an allowed action; null if none do
      * @throws WireException if it is denied
      */
-    public void requireOperator(Caller caller, String call) {
+public void requireOperator(Caller caller, String call, @Nullable Function<Scope, List<Permission>> alternative) {
         if (isRoot(caller.identity())) {
             return;
         }
@@ -121,11 +122,16 @@ public final class Authorizer {
                     if (any != null && any.explicit()) {
                         return any;
                     }
-                    return own != null && (own.explicit() || any != null) ? own : null;
+                    if (own == null || own.explicit()) { return own; }
+boolean allowed = any == null || (alternative != null && evaluate(root, caller, alternative.apply(scope(root, caller, ""))) == null);
+return allowed ? null : own;
                 });
     }
 
-    private static String actionOf(String call) {
+    /** The same without an alternative. */
+public void requireOperator(Caller caller, String call) { requireOperator(caller, call, null); }
+
+private static String actionOf(String call) {
         var action = new StringBuilder("gantry:");
         for (String word : call.split("-", -1)) {
             if (!word.isEmpty()) {

@@ -1,4 +1,4 @@
-package io.gantry.control.http;
+package io.gantry.control.http; import io.gantry.control.operator.OperatorDownload; import org.jspecify.annotations.Nullable;
 
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
@@ -64,7 +64,7 @@ public final class HttpServer implements AutoCloseable {
     private final Dispatcher dispatcher;
     private final Map<String, Page> pages;
     private final Map<String, Upgrade> upgrades;
-    private final OperatorApi operators;
+    private final OperatorApi operators; private final @Nullable Site site;
     private final ExecutorService virtualThreads;
     private final ConnectionLimiter connections;
     private final RequestBudget requests;
@@ -82,7 +82,16 @@ public final class HttpServer implements AutoCloseable {
         void open(HttpServerRequest request);
     }
 
-    /** Listens, with the default limits for this heap. */
+    /** Answers the requests of browsers. */
+public interface Site {
+/** Whether a request is the site's; called on an event loop. */
+boolean serves(HttpRequest request);
+
+/** The reply, with its content if that is streamed. May block. */
+OperatorApi.Download answer(HttpRequest request);
+}
+
+/** Listens, with the default limits for this heap. */
     public HttpServer(
             Vertx vertx,
             String host,
@@ -121,8 +130,10 @@ public final class HttpServer implements AutoCloseable {
             Map<String, Upgrade> upgrades,
             OperatorApi operators,
             ExecutorService virtualThreads,
-            HttpLimits limits) {
-        this.vertx = vertx;
+            HttpLimits limits) { this(vertx, host, port, dispatcher, pages, upgrades, operators, null, virtualThreads, limits); }
+
+/** Listens, and also serves a site. */
+public HttpServer(Vertx vertx, String host, int port, Dispatcher dispatcher, Map<String, Page> pages, Map<String, Upgrade> upgrades, OperatorApi operators, @Nullable Site site, ExecutorService virtualThreads, HttpLimits limits) { this.site = site; this.vertx = vertx;
         this.connections = new ConnectionLimiter(limits);
         this.requests = new RequestBudget(limits.bufferBytes());
         this.dispatcher = dispatcher;
@@ -237,8 +248,8 @@ public final class HttpServer implements AutoCloseable {
                     Buffer body = parts.getAndSet(Buffer.buffer());
                     if (!request.response().ended()) {
                         HttpRequest whole = received(request, body.getBytes());
-                        if (operators.isDownload(whole)) {
-                            send(request, whole);
+                        if (site != null && site.serves(whole)) { answerSite(request, whole, site); return; } if (operators.isDownload(whole)) {
+                            send(request, () -> operators.open(whole));
                             return;
                         }
                         answerWithinBudget(
@@ -260,7 +271,21 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private void refuseBody(HttpServerRequest request) {
+    /** A stream outlives the request's share of the budget. */
+private void answerSite(HttpServerRequest request, HttpRequest whole, Site site) {
+ if (!requests.reserve(whole)) { write(request.response(), RequestBudget.EXHAUSTED); return; }
+ send(request, () -> {
+   var content = new AtomicReference<OperatorDownload.Content>();
+   HttpReply reply = requests.handle(whole, () -> reply(() -> {
+       OperatorApi.Download answer = site.answer(whole);
+       content.set(answer.content());
+       return answer.reply();
+   }));
+   return new OperatorApi.Download(reply, content.get());
+ });
+}
+
+private void refuseBody(HttpServerRequest request) {
         reject(
                 request,
                 HttpErrors.reply(
@@ -331,16 +356,15 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private void send(HttpServerRequest request, HttpRequest whole) {
+    private void send(HttpServerRequest request, Supplier<OperatorApi.Download> opening) {
         var context = vertx.getOrCreateContext();
         try {
             virtualThreads.execute(
                     () -> {
-                        OperatorApi.Download download = operators.open(whole);
+                        OperatorApi.Download download = opening.get();
                         var content = download.content();
                         if (content == null) {
-                            context.runOnContext(go -> write(request.response(), download.reply()));
-                        } else {
+                            context.runOnContext(go -> answer(request, download.reply())); } else { context.runOnContext(go -> download.reply().headers().forEach(request.response()::putHeader));
                             new StreamedReply(context, request.response())
                                     .send(download.reply().contentType(), content);
                         }

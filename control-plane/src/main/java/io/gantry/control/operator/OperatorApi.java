@@ -1,4 +1,4 @@
-package io.gantry.control.operator;
+package io.gantry.control.operator; import java.util.function.Supplier;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.wire.Authentication;
@@ -37,7 +37,14 @@ public final class OperatorApi {
     private final Map<String, OperatorCall> calls;
     private final Map<String, OperatorDownload> downloads;
     private final Observer observer;
-    private final BiConsumer<Caller, String> authorization;
+    private final Access authorization;
+
+/** Authorizes calls. */
+@FunctionalInterface
+public interface Access {
+/** Throws a {@link WireException} unless a caller may make the named call. */
+void require(Caller caller, String call, Supplier<JsonNode> request);
+}
 
     /** Learns of every call that was answered. */
     @FunctionalInterface
@@ -66,7 +73,7 @@ public final class OperatorApi {
             Authentication authentication,
             Map<String, OperatorCall> calls,
             Map<String, OperatorDownload> downloads) {
-        this(authentication, calls, downloads, (_, _, _, _) -> {}, (_, _) -> {});
+        this(authentication, calls, downloads, (_, _, _, _) -> {}, (_, _, _) -> {});
     }
 
     /**
@@ -74,14 +81,13 @@ public final class OperatorApi {
      *
      * @param calls by name, such as {@code transfer-leadership}
      * @param downloads by name, such as {@code snapshot}
-     * @param authorization throws a {@link WireException} unless a caller may make the named call
      */
     public OperatorApi(
             Authentication authentication,
             Map<String, OperatorCall> calls,
             Map<String, OperatorDownload> downloads,
             Observer observer,
-            BiConsumer<Caller, String> authorization) {
+            Access authorization) {
         this.authorization = authorization;
         this.authentication = authentication;
         this.observer = observer;
@@ -89,7 +95,10 @@ public final class OperatorApi {
         this.downloads = Map.copyOf(downloads);
     }
 
-    /** Whether this is where requests for {@code path} belong. */
+    /** The same calls for callers who authenticate in another way. */
+public OperatorApi authenticatedBy(Authentication other) { return new OperatorApi(other, calls, downloads, observer, authorization); }
+
+/** Whether this is where requests for {@code path} belong. */
     public static boolean serves(String path) {
         return path.startsWith(PREFIX) || path.equals(EVENTS);
     }
@@ -186,7 +195,7 @@ public final class OperatorApi {
             }
             Identity identity = authentication.authenticate(request);
             asker.set(identity);
-            authorization.accept(Caller.of(identity, request), name(request));
+            authorization.require(Caller.of(identity, request), name(request), () -> body(request));
             return whenAllowed.apply(identity);
         } catch (OperatorRefused refused) {
             return refusal(refused);
@@ -202,7 +211,8 @@ public final class OperatorApi {
         }
     }
 
-    private static JsonNode body(HttpRequest request) {
+    /** The parameters of a call; rejects what is not JSON. */
+public static JsonNode body(HttpRequest request) {
         if (request.path().equals(EVENTS)) {
             return parameters(request);
         }
@@ -242,11 +252,11 @@ public final class OperatorApi {
         }
     }
 
-    private static HttpReply refusal(OperatorRefused refused) {
+    public static HttpReply refusal(OperatorRefused refused) {
         return error(refused.status(), refused.code(), String.valueOf(refused.getMessage()));
     }
 
-    private static HttpReply error(int status, String code, String message) {
+    public static HttpReply error(int status, String code, String message) {
         return json(status, JSON.createObjectNode().put("__type", code).put("message", message));
     }
 

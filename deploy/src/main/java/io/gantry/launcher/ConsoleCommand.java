@@ -1,0 +1,36 @@
+package io.gantry.launcher;
+
+import java.net.http.HttpRequest;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Prints a one-time link to the console. */
+@Command(name = "console", description = {"Print a link that signs you in to the web console.", "It works once, within 15 minutes, and grants what your access key does."})
+final class ConsoleCommand implements Callable<Integer> {
+    @Mixin private final RemoteOptions remote = new RemoteOptions();
+
+    @Override
+    public Integer call() {
+        System.out.println(link(remote.open()));
+        return 0;
+    }
+
+    /** A link to a node that answers. */
+    static String link(Remote plane) {
+        URI node = plane.nodes().stream().filter(each -> isUp(plane, each)).findFirst().orElse(plane.nodes().getFirst());
+        JsonNode reply = plane.api().operate("console-link", JsonNodeFactory.instance.objectNode());
+        return node.resolve(reply.path("path").asString()).toString();
+    }
+
+    private static boolean isUp(Remote plane, URI node) {
+        var request = HttpRequest.newBuilder(node.resolve("/healthz")).timeout(Duration.ofSeconds(2)).build();
+        try {
+            return plane.http().send(request, BodyHandlers.discarding()).statusCode() == 200;
+        } catch (IOException down) {
+            return false;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new Failure("Interrupted.", interrupted);
+        }
+    }
+}
