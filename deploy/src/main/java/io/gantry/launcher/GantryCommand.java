@@ -19,7 +19,7 @@ import picocli.CommandLine.ParseResult;
             InitCommand.class,
             JoinCommand.class,
             TokenCommand.class,
-            StatusCommand.class,
+            StatusCommand.class, ConsoleCommand.class,
             TasksCommand.class,
             TaskCommand.class,
             LogsCommand.class,

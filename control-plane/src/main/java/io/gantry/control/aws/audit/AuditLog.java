@@ -46,7 +46,7 @@ public final class AuditLog implements AutoCloseable {
     /** Operators' calls that change nothing. */
     private static final Set<String> LOOKING =
             Set.of(
-                    "members",
+                    "members", "status",
                     "why",
                     "advise",
                     "plan",
