@@ -1,4 +1,4 @@
-package io.gantry.control; import io.gantry.control.admin.OperatorAccess;
+package io.gantry.control;
 
 import io.gantry.common.model.IdSource;
 import io.gantry.common.time.Clock;
@@ -18,6 +18,7 @@ import io.gantry.control.admin.InterruptWorker;
 import io.gantry.control.admin.JoinCalls;
 import io.gantry.control.admin.KeyCalls;
 import io.gantry.control.admin.MemberCalls;
+import io.gantry.control.admin.OperatorAccess;
 import io.gantry.control.admin.PeerClient;
 import io.gantry.control.admin.PlanCall;
 import io.gantry.control.admin.RegionalCall;
@@ -239,7 +240,11 @@ public final class ControlPlane implements AutoCloseable {
         metrics.workloads(
                 new WorkloadCollector(raft::state, logic.ecs().telemetry(), clock, audience));
         var pages = new Pages(config.node(), raft, metrics, audience);
-        var console = ConsoleWiring.of(config, raft, context); var streams = new Streams(vertx, console.forStreams(authentication),
+        var console = ConsoleWiring.of(config, raft, context);
+        var streams =
+                new Streams(
+                        vertx,
+                        console.forStreams(authentication),
                         authorizer,
                         virtualThreads,
                         raft,
@@ -287,10 +292,12 @@ public final class ControlPlane implements AutoCloseable {
                 new SensitiveCall(
                         new RotateRootKey(raft, commands, random),
                         Set.of("id", "replacedId", "graceSeconds")));
-        operatorCalls.put("console-link", console.browsers().linkCall()); operatorCalls.putAll(TlsCalls.byName(config, raft, security, peerCalls));
+        operatorCalls.put("console-link", console.browsers().linkCall());
+        operatorCalls.putAll(TlsCalls.byName(config, raft, security, peerCalls));
         operatorCalls.put(KeyPeers.CALL, new SensitiveCall(peerCalls.restrictCall(keys), Set.of()));
         Map<String, HttpServer.Upgrade> upgrades = new HashMap<>(streams.upgrades());
-        upgrades.putAll(channels.upgrades()); upgrades.putAll(ConsoleWiring.upgrades(streams));
+        upgrades.putAll(channels.upgrades());
+        upgrades.putAll(ConsoleWiring.upgrades(streams));
         upgrades.put(
                 "/acs/ws",
                 new AcsEndpoint(
@@ -317,7 +324,15 @@ public final class ControlPlane implements AutoCloseable {
         downloads.put("snapshot", closing.on(new SaveSnapshot(raft, clock)));
         downloads.putAll(storage.downloads());
         downloads.put("audit", audit.download());
-        var operators = new OperatorApi(Callers.ofHome(authentication, raft), operatorCalls, downloads, audit::answered, new OperatorAccess(authorizer, Modules.permissions(modules))); var site = console.site(dispatcher, operators, authorizer, audit); HttpServer http =
+        var operators =
+                new OperatorApi(
+                        Callers.ofHome(authentication, raft),
+                        operatorCalls,
+                        downloads,
+                        audit::answered,
+                        new OperatorAccess(authorizer, Modules.permissions(modules)));
+        var site = console.site(dispatcher, operators, authorizer, audit);
+        HttpServer http =
                 closing.on(
                         new HttpServer(
                                 vertx,
@@ -326,10 +341,12 @@ public final class ControlPlane implements AutoCloseable {
                                 dispatcher,
                                 pages.byPath(),
                                 upgrades,
-                                operators, site,
+                                operators,
+                                site,
                                 virtualThreads,
                                 config.limits().http()));
-        closing.on(events::endStreams); closing.on(site.versions());
+        closing.on(events::endStreams);
+        closing.on(site.versions());
         closing.on(() -> sessions.closeAll("the node is closing"));
         closing.on(streams);
         // First of all: until the listener closes, requests are served as by any follower.

@@ -1,4 +1,4 @@
-package io.gantry.control; import io.gantry.control.aws.core.ConsoleGrant;
+package io.gantry.control;
 
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Authorization;
@@ -7,6 +7,7 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.ServiceModule;
 import io.gantry.control.aws.auth.PrincipalSource;
+import io.gantry.control.aws.core.ConsoleGrant;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.core.FaultState;
 import io.gantry.control.aws.core.JoinGrant;
@@ -90,7 +91,8 @@ public final class Modules implements Schema.Source {
         EventBridgeState.declare(schema);
         SchedulerState.declare(schema);
         ScalingState.declare(schema);
-        JoinGrant.declare(schema); ConsoleGrant.declare(schema);
+        JoinGrant.declare(schema);
+        ConsoleGrant.declare(schema);
         AutoScalingState.declare(schema);
     }
 

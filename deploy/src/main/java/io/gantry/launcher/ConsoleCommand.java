@@ -1,11 +1,23 @@
 package io.gantry.launcher;
 
+import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Prints a one-time link to the console. */
-@Command(name = "console", description = {"Print a link that signs you in to the web console.", "It works once, within 15 minutes, and grants what your access key does."})
+@Command(
+        name = "console",
+        description = {
+            "Print a link that signs you in to the web console.",
+            "It works once, within 15 minutes, and grants what your access key does."
+        })
 final class ConsoleCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();
 
@@ -17,13 +29,20 @@ final class ConsoleCommand implements Callable<Integer> {
 
     /** A link to a node that answers. */
     static String link(Remote plane) {
-        URI node = plane.nodes().stream().filter(each -> isUp(plane, each)).findFirst().orElse(plane.nodes().getFirst());
+        URI node =
+                plane.nodes().stream()
+                        .filter(each -> isUp(plane, each))
+                        .findFirst()
+                        .orElse(plane.nodes().getFirst());
         JsonNode reply = plane.api().operate("console-link", JsonNodeFactory.instance.objectNode());
         return node.resolve(reply.path("path").asString()).toString();
     }
 
     private static boolean isUp(Remote plane, URI node) {
-        var request = HttpRequest.newBuilder(node.resolve("/healthz")).timeout(Duration.ofSeconds(2)).build();
+        var request =
+                HttpRequest.newBuilder(node.resolve("/healthz"))
+                        .timeout(Duration.ofSeconds(2))
+                        .build();
         try {
             return plane.http().send(request, BodyHandlers.discarding()).statusCode() == 200;
         } catch (IOException down) {

@@ -62,6 +62,7 @@ final class QuickstartCommand implements Callable<Integer> {
                 Sample.SERVICE,
                 Sample.SERVICE,
                 sample.url(),
-                sample.reply(), ConsoleCommand.link(session.remote()));
+                sample.reply(),
+                ConsoleCommand.link(session.remote()));
     }
 }

@@ -236,9 +236,11 @@ public final class Api {
         return ec2;
     }
 
-    boolean hasQueryErrors() { return targetPrefix == null && !xmlNamespace.isEmpty(); }
+    boolean hasQueryErrors() {
+        return targetPrefix == null && !xmlNamespace.isEmpty();
+    }
 
-boolean isRest() {
+    boolean isRest() {
         return targetPrefix == null && version == null;
     }
 }

@@ -113,18 +113,23 @@ public final class Dispatcher {
         return new Exchange(request).answer();
     }
 
-/**
- * Answers a request of an authenticated caller in JSON with the member names of the models,
- * whatever the protocol of the service.
- *
- * @param service its signing name
- */
-public HttpReply dispatch(HttpRequest request, Identity caller, String service, String operation) {
- Api api = directory.byModels().values().stream().filter(each -> each.signingName().equals(service)).findFirst().orElse(null);
- var exchange = new Exchange(request, new MemberJsonProtocol(api, operation));
- exchange.identity = caller;
- return exchange.answer();
-}
+    /**
+     * Answers a request of an authenticated caller in JSON with the member names of the models,
+     * whatever the protocol of the service.
+     *
+     * @param service its signing name
+     */
+    public HttpReply dispatch(
+            HttpRequest request, Identity caller, String service, String operation) {
+        Api api =
+                directory.byModels().values().stream()
+                        .filter(each -> each.signingName().equals(service))
+                        .findFirst()
+                        .orElse(null);
+        var exchange = new Exchange(request, new MemberJsonProtocol(api, operation));
+        exchange.identity = caller;
+        return exchange.answer();
+    }
 
     /**
      * Runs an operation for a caller within this process, and blocks as its handler does.
@@ -151,9 +156,12 @@ public HttpReply dispatch(HttpRequest request, Identity caller, String service, 
         private @Nullable SdkPojo output;
 
         private Exchange(HttpRequest request) {
-            this(request, Protocol.of(request, directory)); }
+            this(request, Protocol.of(request, directory));
+        }
 
-private Exchange(HttpRequest request, Protocol protocol) { this.request = request; this.protocol = protocol;
+        private Exchange(HttpRequest request, Protocol protocol) {
+            this.request = request;
+            this.protocol = protocol;
         }
 
         private HttpReply answer() {
@@ -182,9 +190,7 @@ private Exchange(HttpRequest request, Protocol protocol) { this.request = reques
             } catch (RuntimeException | AssertionError problem) {
                 Failure failure = failure(problem);
                 String code =
-                        api != null && api.hasQueryErrors()
-                                ? failure.queryCode()
-                                : failure.code();
+                        api != null && api.hasQueryErrors() ? failure.queryCode() : failure.code();
                 observe(code, new Problem(code, failure.message()));
                 throw AwsServiceException.builder()
                         .statusCode(failure.status())
@@ -207,7 +213,8 @@ private Exchange(HttpRequest request, Protocol protocol) { this.request = reques
             byte[] body = request.body();
             if (isCompressed()) {
                 // Signatures cover the body as sent, and strangers may not make us inflate it.
-                identity = identity == null ? authentication.authenticate(request) : identity; body = inflated();
+                identity = identity == null ? authentication.authenticate(request) : identity;
+                body = inflated();
             }
             Call found = protocol.call(request, body, directory);
             call = found;

@@ -39,10 +39,12 @@ public final class Json {
     public static final Json TEXT =
             new Json(JsonFactory.builder().streamReadConstraints(LIMITS).build());
 
-    /** With the names of members in the models; those of EC2 and REST services differ on the wire. */
-static final Json MEMBER_NAMES = new Json(TEXT.factory, true);
+    /**
+     * With the names of members in the models; those of EC2 and REST services differ on the wire.
+     */
+    static final Json MEMBER_NAMES = new Json(TEXT.factory, true);
 
-/** As rpcv2Cbor has it. */
+    /** As rpcv2Cbor has it. */
     public static final Json CBOR =
             new Json(CBORFactory.builder().streamReadConstraints(LIMITS).build());
 
@@ -56,11 +58,17 @@ static final Json MEMBER_NAMES = new Json(TEXT.factory, true);
 
     static final class MemberNames extends ObjectWriteContext.Base {}
 
-private final TokenStreamFactory factory; private final boolean memberNames;
+    private final TokenStreamFactory factory;
+    private final boolean memberNames;
 
-private Json(TokenStreamFactory factory) { this(factory, false); }
+    private Json(TokenStreamFactory factory) {
+        this(factory, false);
+    }
 
-private Json(TokenStreamFactory factory, boolean memberNames) { this.factory = factory; this.memberNames = memberNames; }
+    private Json(TokenStreamFactory factory, boolean memberNames) {
+        this.factory = factory;
+        this.memberNames = memberNames;
+    }
 
     /**
      * An object of the shape's class; a body without content stands for one without members. Throws
@@ -72,7 +80,9 @@ private Json(TokenStreamFactory factory, boolean memberNames) { this.factory = f
         }
         try (JsonParser in = factory.createParser(ObjectReadContext.empty(), body)) {
             in.nextToken();
-            Object value = new JsonReader(in, Text.isSurelyWellFormed(body), memberNames).structure(structure);
+            Object value =
+                    new JsonReader(in, Text.isSurelyWellFormed(body), memberNames)
+                            .structure(structure);
             if (in.nextToken() != null) {
                 throw WireException.malformed("Unexpected content after the end of the request");
             }
@@ -136,7 +146,8 @@ private Json(TokenStreamFactory factory, boolean memberNames) { this.factory = f
     private byte[] written(Consumer<JsonGenerator> content) {
         BufferRecycler recycler = factory._getBufferRecycler();
         try (var bytes = new ByteArrayBuilder(recycler)) {
-            ObjectWriteContext context = memberNames ? new MemberNames() : ObjectWriteContext.empty();
+            ObjectWriteContext context =
+                    memberNames ? new MemberNames() : ObjectWriteContext.empty();
             try (JsonGenerator out = factory.createGenerator(context, bytes, JsonEncoding.UTF8)) {
                 content.accept(out);
             }

@@ -29,7 +29,8 @@ final class JsonReader {
     private static final long LARGEST_EXACT_DOUBLE = 1L << 53;
     private static final int LARGEST_SCALE = 1000;
 
-    private final JsonParser in; private final boolean memberNames;
+    private final JsonParser in;
+    private final boolean memberNames;
     private final boolean wellFormed;
 
     /**
@@ -37,7 +38,8 @@ final class JsonReader {
      *
      * @param wellFormed whether all texts are known to have no half surrogate pair
      */
-    JsonReader(JsonParser in, boolean wellFormed, boolean memberNames) { this.memberNames = memberNames;
+    JsonReader(JsonParser in, boolean wellFormed, boolean memberNames) {
+        this.memberNames = memberNames;
         this.in = in;
         this.wellFormed = wellFormed;
     }

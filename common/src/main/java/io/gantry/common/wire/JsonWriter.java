@@ -28,10 +28,15 @@ final class JsonWriter {
     }
 
     static void members(JsonGenerator out, Structure structure, Object owner) {
-        boolean memberNames = out.objectWriteContext() instanceof Json.MemberNames; for (Member member : structure.written()) {
+        boolean memberNames = out.objectWriteContext() instanceof Json.MemberNames;
+        for (Member member : structure.written()) {
             Object value = member.value(owner);
             if (value != null) {
-                if (memberNames) { out.writeName(member.memberName()); } else { out.writeName(member.jsonName()); }
+                if (memberNames) {
+                    out.writeName(member.memberName());
+                } else {
+                    out.writeName(member.jsonName());
+                }
                 value(out, member.shape(), value);
             }
         }

@@ -1,4 +1,8 @@
-package io.gantry.common.wire; import org.jspecify.annotations.Nullable; import java.util.Map; import software.amazon.awssdk.core.SdkPojo;
+package io.gantry.common.wire;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 
 /**
  * JSON with the member names of the models, for any service. The operation is known beforehand.
@@ -13,13 +17,20 @@ record MemberJsonProtocol(@Nullable Api api, String operation) implements Protoc
 
     @Override
     public HttpReply reply(HttpRequest request, Call call, String requestId, SdkPojo output) {
-        return json(200, requestId, Json.MEMBER_NAMES.write(output, Shape.Structure.of(output.getClass())));
+        return json(
+                200,
+                requestId,
+                Json.MEMBER_NAMES.write(output, Shape.Structure.of(output.getClass())));
     }
 
     @Override
-    public HttpReply failure(HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
+    public HttpReply failure(
+            HttpRequest request, @Nullable Call call, String requestId, Failure failure) {
         String code = isXml() ? failure.queryCode() : failure.code();
-        return json(failure.status(), requestId, Json.MEMBER_NAMES.writeError(code, failure.message(), null));
+        return json(
+                failure.status(),
+                requestId,
+                Json.MEMBER_NAMES.writeError(code, failure.message(), null));
     }
 
     @Override
@@ -28,6 +39,7 @@ record MemberJsonProtocol(@Nullable Api api, String operation) implements Protoc
     }
 
     private static HttpReply json(int status, String requestId, byte[] body) {
-        return new HttpReply(status, "application/json", Map.of("x-amzn-RequestId", requestId), body);
+        return new HttpReply(
+                status, "application/json", Map.of("x-amzn-RequestId", requestId), body);
     }
 }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
 /** One of the protocols that clients may choose from. */
-sealed interface Protocol permits JsonProtocol, CborProtocol, QueryProtocol, RestProtocol, MemberJsonProtocol {
+sealed interface Protocol
+        permits JsonProtocol, CborProtocol, QueryProtocol, RestProtocol, MemberJsonProtocol {
 
     /**
      * What a request asks for.

@@ -1,4 +1,4 @@
-package io.gantry.common.wire; import java.util.stream.Collectors;
+package io.gantry.common.wire;
 
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
@@ -108,9 +109,12 @@ public sealed interface Shape {
             return known;
         }
 
-        Map<String, Member> byMemberName() { return members().values().stream().collect(Collectors.toMap(Member::memberName, member -> member)); }
+        Map<String, Member> byMemberName() {
+            return members().values().stream()
+                    .collect(Collectors.toMap(Member::memberName, member -> member));
+        }
 
-private Map<String, Member> findMembers() {
+        private Map<String, Member> findMembers() {
             List<SdkField<?>> fields = newBuilder().sdkFields();
             Traits traits = Traits.of(type);
             Map<String, Member> found = LinkedHashMap.newLinkedHashMap(fields.size());
@@ -180,9 +184,11 @@ private Map<String, Member> findMembers() {
         }
 
         /** The name in the model. */
-String memberName() { return field.memberName(); }
+        String memberName() {
+            return field.memberName();
+        }
 
-public Shape shape() {
+        public Shape shape() {
             return shape;
         }
 

@@ -29,7 +29,9 @@ public final class MemberCalls {
     public Map<String, OperatorCall> byName() {
         return Map.of(
                 "members",
-                request -> list(), "status", request -> list(),
+                request -> list(),
+                "status",
+                request -> list(),
                 "members-add",
                 this::add,
                 "members-remove",

@@ -1,24 +1,44 @@
-package io.gantry.control.admin; import io.gantry.control.services.ecs.core.state.ClusterState; import io.gantry.control.services.ecs.core.state.Job; import io.gantry.control.services.ecs.core.state.Task; import io.gantry.control.aws.Authorizer; import org.jspecify.annotations.Nullable; import io.gantry.control.operator.OperatorApi; import java.util.ArrayList; import software.amazon.awssdk.core.SdkPojo; import java.util.function.Supplier; import io.gantry.common.check.Check; import tools.jackson.databind.JsonNode; import java.util.List;
+package io.gantry.control.admin;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.wire.Caller;
+import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.policy.Permission;
-
+import io.gantry.control.operator.OperatorApi;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Job;
+import io.gantry.control.services.ecs.core.state.Task;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.DescribeServicesRequest;
 import software.amazon.awssdk.services.ecs.model.DescribeTasksRequest;
+import tools.jackson.databind.JsonNode;
 
 /** Authorizes operator calls. A few are also allowed to those who may describe their subject. */
-public record OperatorAccess(Authorizer authorizer, Permissions permissions) implements OperatorApi.Access {
+public record OperatorAccess(Authorizer authorizer, Permissions permissions)
+        implements OperatorApi.Access {
     @Override
     public void require(Caller caller, String call, Supplier<JsonNode> request) {
-        authorizer.requireOperator(caller, call, switch (call) {
-            case "why" -> scope -> describing(scope, request.get());
-            case "status" -> _ -> List.of(Permission.of("ecs:DescribeClusters", Permission.ANY_RESOURCE));
-            // A link grants only what its creator's key does.
-            case "console-link" -> _ -> List.of();
-            default -> null;
-        });
+        authorizer.requireOperator(
+                caller,
+                call,
+                switch (call) {
+                    case "why" -> scope -> describing(scope, request.get());
+                    case "status" ->
+                            _ ->
+                                    List.of(
+                                            Permission.of(
+                                                    "ecs:DescribeClusters",
+                                                    Permission.ANY_RESOURCE));
+                    // A link grants only what its creator's key does.
+                    case "console-link" -> _ -> List.of();
+                    default -> null;
+                });
     }
 
     /** A subject that this state lacks may be either a service or a task. */
@@ -29,10 +49,24 @@ public record OperatorAccess(Authorizer authorizer, Permissions permissions) imp
         String task = service ? null : taskId(subjects, name);
         var needed = new ArrayList<Permission>();
         if (task == null) {
-            needed.addAll(of(scope, "ecs:DescribeServices", DescribeServicesRequest.builder().cluster(subjects.cluster()).services(Subjects.last(name)).build()));
+            needed.addAll(
+                    of(
+                            scope,
+                            "ecs:DescribeServices",
+                            DescribeServicesRequest.builder()
+                                    .cluster(subjects.cluster())
+                                    .services(Subjects.last(name))
+                                    .build()));
         }
         if (!service) {
-            needed.addAll(of(scope, "ecs:DescribeTasks", DescribeTasksRequest.builder().cluster(subjects.cluster()).tasks(task == null ? Subjects.last(name) : task).build()));
+            needed.addAll(
+                    of(
+                            scope,
+                            "ecs:DescribeTasks",
+                            DescribeTasksRequest.builder()
+                                    .cluster(subjects.cluster())
+                                    .tasks(task == null ? Subjects.last(name) : task)
+                                    .build()));
         }
         return needed;
     }
@@ -47,6 +81,10 @@ public record OperatorAccess(Authorizer authorizer, Permissions permissions) imp
     }
 
     private List<Permission> of(Scope scope, String action, SdkPojo request) {
-        return Check.present(permissions.of(new Scope(scope.state(), scope.region(), action, scope.accessKey()), request), action);
+        return Check.present(
+                permissions.of(
+                        new Scope(scope.state(), scope.region(), action, scope.accessKey()),
+                        request),
+                action);
     }
 }

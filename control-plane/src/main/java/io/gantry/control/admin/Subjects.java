@@ -49,9 +49,12 @@ record Subjects(ClusterState state, String cluster) {
         }
     }
 
-    static String clusterOf(JsonNode request) { String given = last(request.path("cluster").asString("")); return given.isEmpty() ? "default" : given; }
+    static String clusterOf(JsonNode request) {
+        String given = last(request.path("cluster").asString(""));
+        return given.isEmpty() ? "default" : given;
+    }
 
-static String last(String given) {
+    static String last(String given) {
         return given.substring(given.lastIndexOf('/') + 1);
     }
 

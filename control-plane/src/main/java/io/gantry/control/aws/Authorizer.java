@@ -101,7 +101,8 @@ public final class Authorizer {
      * @param alternative permissions that suffice in place of an allowed action; null if none do
      * @throws WireException if it is denied
      */
-public void requireOperator(Caller caller, String call, @Nullable Function<Scope, List<Permission>> alternative) {
+    public void requireOperator(
+            Caller caller, String call, @Nullable Function<Scope, List<Permission>> alternative) {
         if (isRoot(caller.identity())) {
             return;
         }
@@ -122,16 +123,28 @@ public void requireOperator(Caller caller, String call, @Nullable Function<Scope
                     if (any != null && any.explicit()) {
                         return any;
                     }
-                    if (own == null || own.explicit()) { return own; }
-boolean allowed = any == null || (alternative != null && evaluate(root, caller, alternative.apply(scope(root, caller, ""))) == null);
-return allowed ? null : own;
+                    if (own == null || own.explicit()) {
+                        return own;
+                    }
+                    boolean allowed =
+                            any == null
+                                    || (alternative != null
+                                            && evaluate(
+                                                            root,
+                                                            caller,
+                                                            alternative.apply(
+                                                                    scope(root, caller, "")))
+                                                    == null);
+                    return allowed ? null : own;
                 });
     }
 
     /** The same without an alternative. */
-public void requireOperator(Caller caller, String call) { requireOperator(caller, call, null); }
+    public void requireOperator(Caller caller, String call) {
+        requireOperator(caller, call, null);
+    }
 
-private static String actionOf(String call) {
+    private static String actionOf(String call) {
         var action = new StringBuilder("gantry:");
         for (String word : call.split("-", -1)) {
             if (!word.isEmpty()) {

@@ -1,14 +1,32 @@
-package io.gantry.control.console; import io.gantry.common.wire.Identity; import tools.jackson.databind.json.JsonMapper; import org.jspecify.annotations.Nullable; import java.util.Arrays; import io.gantry.control.operator.OperatorRefused; import tools.jackson.databind.node.ObjectNode; import java.util.Objects; import java.util.Set; import io.gantry.control.operator.SensitiveCall; import io.gantry.control.kernel.log.Replica; import io.gantry.control.kernel.state.InstallationIdentity; import io.gantry.control.operator.OperatorCall; import tools.jackson.databind.JsonNode; import io.gantry.common.wire.WireException; import io.gantry.control.kernel.state.AccountRegion; import io.gantry.common.wire.Authentication;
+package io.gantry.control.console;
 
+import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.HttpRequest;
+import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.WireException;
 import io.gantry.control.console.ConsoleSessions.Secret;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.operator.OperatorCall;
+import io.gantry.control.operator.OperatorRefused;
+import io.gantry.control.operator.SensitiveCall;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Authenticates a browser by its origin, its cookie and its CSRF token.
  *
  * @param required false with {@code auth: none}, where only the origin is validated
  */
-public record ConsoleAuthentication(boolean required, ConsoleSessions sessions, Origins origins, Replica replica) implements Authentication {
+public record ConsoleAuthentication(
+        boolean required, ConsoleSessions sessions, Origins origins, Replica replica)
+        implements Authentication {
     /** The CSRF token: a header, or for a WebSocket, which cannot have one, a query parameter. */
     public static final String TOKEN = "x-gantry-console";
 
@@ -28,33 +46,41 @@ public record ConsoleAuthentication(boolean required, ConsoleSessions sessions, 
         Secret secret = secret(request);
         Identity identity = secret == null ? null : sessions.authenticate(secret, region);
         if (identity == null) {
-            throw new WireException(WireException.Kind.UNKNOWN_CLIENT, "You are not signed in, or your session has ended.");
+            throw new WireException(
+                    WireException.Kind.UNKNOWN_CLIENT,
+                    "You are not signed in, or your session has ended.");
         }
         return identity;
     }
 
     /** The operator call that creates a one-time link for its caller. */
     public OperatorCall linkCall() {
-        OperatorCall call = new OperatorCall() {
-            @Override
-            public JsonNode answer(JsonNode request) {
-                throw OperatorRefused.denied("A link needs a caller.");
-            }
+        OperatorCall call =
+                new OperatorCall() {
+                    @Override
+                    public JsonNode answer(JsonNode request) {
+                        throw OperatorRefused.denied("A link needs a caller.");
+                    }
 
-            @Override
-            public JsonNode answer(JsonNode request, Identity caller) {
-                ObjectNode reply = JsonMapper.shared().createObjectNode();
-                return required
-                        ? reply.put("path", "/console/#link=" + sessions.createLink(caller)).put("validMinutes", ConsoleSessions.LINK_LIFETIME.toMinutes())
-                        : reply.put("path", "/console/");
-            }
-        };
+                    @Override
+                    public JsonNode answer(JsonNode request, Identity caller) {
+                        ObjectNode reply = JsonMapper.shared().createObjectNode();
+                        return required
+                                ? reply.put("path", "/console/#link=" + sessions.createLink(caller))
+                                        .put(
+                                                "validMinutes",
+                                                ConsoleSessions.LINK_LIFETIME.toMinutes())
+                                : reply.put("path", "/console/");
+                    }
+                };
         return new SensitiveCall(call, Set.of("validMinutes"));
     }
 
     void validateOrigin(HttpRequest request) {
         if (!origins.allows(request) || value(request, TOKEN) == null) {
-            throw new WireException(WireException.Kind.DENIED, "Only the console's own pages may make this request. A proxy must pass on the Host header.");
+            throw new WireException(
+                    WireException.Kind.DENIED,
+                    "Only the console's own pages may make this request. A proxy must pass on the Host header.");
         }
     }
 

@@ -1,20 +1,36 @@
-package io.gantry.control.console; import org.jspecify.annotations.Nullable; import java.util.concurrent.ConcurrentHashMap; import java.io.InputStream; import java.io.IOException; import java.io.UncheckedIOException; import java.nio.charset.StandardCharsets; import io.gantry.common.check.Check; import io.gantry.common.wire.HttpReply; import java.util.regex.Matcher; import java.util.UUID; import java.util.stream.Collectors; import java.util.Map; import java.util.regex.Pattern;
+package io.gantry.control.console;
 
+import io.gantry.common.check.Check;
+import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the built files of the console. Any other path is a deep link, and gets its page. */
 public final class ConsoleFiles {
     /** No segment begins with a dot, so no path leaves the directory. */
-    private static final Pattern FILE = Pattern.compile("(?:assets/)?[\\w-][\\w.-]{0,200}\\.(js|css|svg|json|txt)");
+    private static final Pattern FILE =
+            Pattern.compile("(?:assets/)?[\\w-][\\w.-]{0,200}\\.(js|css|svg|json|txt)");
 
-    private static final Map<String, String> TYPES = Map.of(
-            "js", "text/javascript; charset=utf-8",
-            "css", "text/css; charset=utf-8",
-            "svg", "image/svg+xml",
-            "json", "application/json",
-            "txt", "text/plain; charset=utf-8");
+    private static final Map<String, String> TYPES =
+            Map.of(
+                    "js", "text/javascript; charset=utf-8",
+                    "css", "text/css; charset=utf-8",
+                    "svg", "image/svg+xml",
+                    "json", "application/json",
+                    "txt", "text/plain; charset=utf-8");
     private static final String NONCE_PLACEHOLDER = "CSP_NONCE";
-    private static final String NOT_BUILT = """
+    private static final String NOT_BUILT =
+            """
             This build of Gantry has no console, because Node.js was missing.
             Install Node.js 18 or later with npm, then run "./gantry restart". The packages always contain the console.
             """;
@@ -45,9 +61,20 @@ public final class ConsoleFiles {
             return notFound();
         }
         // The names of assets contain a hash of their content.
-        String caching = name.startsWith("assets/") ? "public, max-age=31536000, immutable" : "public, max-age=3600";
-        var reply = new HttpReply(200, Check.present(TYPES.get(file.group(1)), name),
-                Map.of("cache-control", name.endsWith(".json") ? "no-cache" : caching, "vary", "accept-encoding"), content);
+        String caching =
+                name.startsWith("assets/")
+                        ? "public, max-age=31536000, immutable"
+                        : "public, max-age=3600";
+        var reply =
+                new HttpReply(
+                        200,
+                        Check.present(TYPES.get(file.group(1)), name),
+                        Map.of(
+                                "cache-control",
+                                name.endsWith(".json") ? "no-cache" : caching,
+                                "vary",
+                                "accept-encoding"),
+                        content);
         return gzip ? compressed.computeIfAbsent(name, _ -> Replies.gzip(reply)) : reply;
     }
 
@@ -57,14 +84,27 @@ public final class ConsoleFiles {
             return Replies.text(404, NOT_BUILT);
         }
         String nonce = UUID.randomUUID().toString().replace("-", "");
-        String nodes = origins.nodes(request).stream()
-                .map(node -> ' ' + node + ' ' + node.replaceFirst("^http", "ws"))
-                .collect(Collectors.joining());
-        String policy = "default-src 'none'; script-src 'self'; style-src 'self' 'nonce-%s'; img-src 'self' data:; connect-src 'self'%s; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
-                .formatted(nonce, nodes);
-        String page = new String(template, StandardCharsets.UTF_8).replace(NONCE_PLACEHOLDER, nonce);
-        return new HttpReply(200, "text/html; charset=utf-8",
-                Map.of("content-security-policy", policy, "cache-control", "no-store", "referrer-policy", "strict-origin", "cross-origin-opener-policy", "same-origin"),
+        String nodes =
+                origins.nodes(request).stream()
+                        .map(node -> ' ' + node + ' ' + node.replaceFirst("^http", "ws"))
+                        .collect(Collectors.joining());
+        String policy =
+                "default-src 'none'; script-src 'self'; style-src 'self' 'nonce-%s'; img-src 'self' data:; connect-src 'self'%s; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+                        .formatted(nonce, nodes);
+        String page =
+                new String(template, StandardCharsets.UTF_8).replace(NONCE_PLACEHOLDER, nonce);
+        return new HttpReply(
+                200,
+                "text/html; charset=utf-8",
+                Map.of(
+                        "content-security-policy",
+                        policy,
+                        "cache-control",
+                        "no-store",
+                        "referrer-policy",
+                        "strict-origin",
+                        "cross-origin-opener-policy",
+                        "same-origin"),
                 page.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -73,7 +113,8 @@ public final class ConsoleFiles {
     }
 
     private byte @Nullable [] read(String name) {
-        try (InputStream in = ConsoleFiles.class.getClassLoader().getResourceAsStream(directory + name)) {
+        try (InputStream in =
+                ConsoleFiles.class.getClassLoader().getResourceAsStream(directory + name)) {
             return in == null ? null : in.readAllBytes();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

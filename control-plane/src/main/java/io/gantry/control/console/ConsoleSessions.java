@@ -1,9 +1,27 @@
-package io.gantry.control.console; import io.gantry.common.wire.Identity; import org.jspecify.annotations.Nullable; import io.gantry.control.aws.auth.Callers; import io.gantry.control.operator.OperatorRefused; import java.util.HexFormat; import java.util.Base64; import io.gantry.control.aws.core.ConsoleGrant; import io.gantry.control.kernel.log.Replica; import java.util.concurrent.TimeUnit; import io.gantry.common.wire.Hash; import java.util.random.RandomGenerator; import java.nio.charset.StandardCharsets; import java.time.Duration; import java.util.concurrent.CompletionException; import io.gantry.common.wire.WireException; import java.security.MessageDigest; import io.gantry.common.wire.SigV4; import io.gantry.control.kernel.log.CommandLog;
+package io.gantry.control.console;
 
 import io.gantry.common.time.Clock;
+import io.gantry.common.wire.Hash;
+import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.SigV4;
+import io.gantry.common.wire.WireException;
+import io.gantry.control.aws.auth.Callers;
+import io.gantry.control.aws.core.ConsoleGrant;
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.operator.OperatorRefused;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Creates, validates and ends sessions and one-time links. Blocks. */
 public final class ConsoleSessions {
@@ -35,7 +53,12 @@ public final class ConsoleSessions {
         }
     }
 
-    public ConsoleSessions(Replica replica, CommandLog commands, SigV4.Keys keys, Clock clock, RandomGenerator random) {
+    public ConsoleSessions(
+            Replica replica,
+            CommandLog commands,
+            SigV4.Keys keys,
+            Clock clock,
+            RandomGenerator random) {
         this.replica = replica;
         this.commands = commands;
         this.keys = keys;
@@ -46,10 +69,17 @@ public final class ConsoleSessions {
     /** The secret of a new link that signs in as the caller. */
     String createLink(Identity caller) {
         if (caller.role() != null) {
-            throw OperatorRefused.invalid("Links are for long-term keys. Enter a temporary key on the sign-in page.");
+            throw OperatorRefused.invalid(
+                    "Links are for long-term keys. Enter a temporary key on the sign-in page.");
         }
         String secret = randomSecret();
-        var link = new ConsoleGrant(hash(secret), true, caller.accessKey(), null, clock.nowMillis() + LINK_LIFETIME.toMillis());
+        var link =
+                new ConsoleGrant(
+                        hash(secret),
+                        true,
+                        caller.accessKey(),
+                        null,
+                        clock.nowMillis() + LINK_LIFETIME.toMillis());
         submit(new ConsoleGrant.Create(link, null));
         return secret;
     }
@@ -57,7 +87,8 @@ public final class ConsoleSessions {
     Secret redeem(String secret) {
         ConsoleGrant link = find(hash(secret));
         if (link == null || !link.link() || key(link.accessKey(), null) == null) {
-            throw OperatorRefused.denied("This link has expired or was used already. \"gantry console\" prints a new one.");
+            throw OperatorRefused.denied(
+                    "This link has expired or was used already. \"gantry console\" prints a new one.");
         }
         return open(link.accessKey(), null, link.hash());
     }
@@ -65,7 +96,8 @@ public final class ConsoleSessions {
     Secret signIn(String accessKey, String secretKey, @Nullable String sessionToken) {
         SigV4.Key key = key(accessKey, sessionToken);
         if (key == null || !MessageDigest.isEqual(digest(key.secret()), digest(secretKey))) {
-            throw OperatorRefused.denied("The access key ID, its secret or its session token is not valid.");
+            throw OperatorRefused.denied(
+                    "The access key ID, its secret or its session token is not valid.");
         }
         return open(accessKey, key.role() == null ? null : sessionToken, null);
     }
@@ -91,7 +123,13 @@ public final class ConsoleSessions {
 
     private Secret open(String accessKey, @Nullable String sessionToken, @Nullable String link) {
         var secret = new Secret(randomSecret(), randomSecret());
-        var session = new ConsoleGrant(secret.hash(), false, accessKey, sessionToken, clock.nowMillis() + SESSION_LIFETIME.toMillis());
+        var session =
+                new ConsoleGrant(
+                        secret.hash(),
+                        false,
+                        accessKey,
+                        sessionToken,
+                        clock.nowMillis() + SESSION_LIFETIME.toMillis());
         submit(new ConsoleGrant.Create(session, link));
         return secret;
     }
@@ -115,13 +153,19 @@ public final class ConsoleSessions {
 
     private void submit(Command command) {
         if (replica.state().level() < ConsoleGrant.LEVEL) {
-            throw OperatorRefused.unavailable("The console is available once all nodes run this release.");
+            throw OperatorRefused.unavailable(
+                    "The console is available once all nodes run this release.");
         }
         Reply reply;
         try {
-            reply = commands.submit(command).orTimeout(SUBMIT_SECONDS, TimeUnit.SECONDS).join().reply();
+            reply =
+                    commands.submit(command)
+                            .orTimeout(SUBMIT_SECONDS, TimeUnit.SECONDS)
+                            .join()
+                            .reply();
         } catch (CompletionException failed) {
-            throw OperatorRefused.unavailable("The control plane has no quorum, or has not answered in time.");
+            throw OperatorRefused.unavailable(
+                    "The control plane has no quorum, or has not answered in time.");
         }
         if (reply instanceof Reply.Rejected rejected) {
             throw OperatorRefused.denied(rejected.message());

@@ -1,6 +1,15 @@
-package io.gantry.control.console; import org.jspecify.annotations.Nullable; import java.util.ArrayList; import java.util.Objects; import java.net.InetSocketAddress; import java.util.Locale; import java.util.function.Supplier; import java.util.regex.Matcher; import java.util.List; import java.util.regex.Pattern;
+package io.gantry.control.console;
 
 import io.gantry.common.wire.HttpRequest;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which pages may call this node, and which other nodes a page of this node can call with
@@ -11,8 +20,10 @@ import io.gantry.common.wire.HttpRequest;
  * @param publicUrl where a proxy may serve the nodes
  */
 public record Origins(String self, Supplier<List<InetSocketAddress>> members, String publicUrl) {
-    private static final Pattern HOST = Pattern.compile("([a-z0-9._-]{1,253}|\\[[0-9a-f:.]{2,45}\\])(:\\d{1,5})?");
-    private static final Pattern SUBDOMAIN = Pattern.compile("[^.]+\\.([a-z0-9.-]+\\.[a-z][a-z0-9-]*)");
+    private static final Pattern HOST =
+            Pattern.compile("([a-z0-9._-]{1,253}|\\[[0-9a-f:.]{2,45}\\])(:\\d{1,5})?");
+    private static final Pattern SUBDOMAIN =
+            Pattern.compile("[^.]+\\.([a-z0-9.-]+\\.[a-z][a-z0-9-]*)");
 
     /** Whether a request comes from a page of the console. */
     boolean allows(HttpRequest request) {
@@ -24,7 +35,7 @@ public record Origins(String self, Supplier<List<InetSocketAddress>> members, St
         String host = request.header("host");
         return origin.equals("https://" + host)
                 || origin.equals(scheme(request) + host)
-                || (publicUrl + '/').startsWith(origin + '/') && origin.contains("://")
+                || origin.equals(publicUrl.replaceFirst("(?<=[^:/])/.*", ""))
                 || nodes(request).contains(origin);
     }
 
@@ -51,8 +62,14 @@ public record Origins(String self, Supplier<List<InetSocketAddress>> members, St
     @Nullable String cookieDomain(HttpRequest request) {
         String host = hostName(request);
         String domain = host == null ? null : parent(host);
-        boolean shared = domain != null && members.get().stream().map(InetSocketAddress::getHostString)
-                .anyMatch(name -> !name.equalsIgnoreCase(self) && domain.equals(parent(name)));
+        boolean shared =
+                domain != null
+                        && members.get().stream()
+                                .map(InetSocketAddress::getHostString)
+                                .anyMatch(
+                                        name ->
+                                                !name.equalsIgnoreCase(self)
+                                                        && domain.equals(parent(name)));
         return shared ? domain : null;
     }
 
@@ -62,7 +79,10 @@ public record Origins(String self, Supplier<List<InetSocketAddress>> members, St
     }
 
     private static @Nullable String hostName(HttpRequest request) {
-        Matcher host = HOST.matcher(Objects.requireNonNullElse(request.header("host"), "").toLowerCase(Locale.ROOT));
+        Matcher host =
+                HOST.matcher(
+                        Objects.requireNonNullElse(request.header("host"), "")
+                                .toLowerCase(Locale.ROOT));
         return host.matches() ? host.group(1) : null;
     }
 

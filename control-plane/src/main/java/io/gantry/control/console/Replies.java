@@ -1,6 +1,14 @@
-package io.gantry.control.console; import tools.jackson.databind.json.JsonMapper; import java.io.ByteArrayOutputStream; import java.util.zip.GZIPOutputStream; import java.io.IOException; import java.io.UncheckedIOException; import java.nio.charset.StandardCharsets; import io.gantry.common.wire.HttpReply; import java.util.Map;
+package io.gantry.control.console;
 
+import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Builds and compresses the console's replies. */
 final class Replies {
@@ -9,11 +17,16 @@ final class Replies {
     private Replies() {}
 
     static HttpReply text(int status, String text) {
-        return new HttpReply(status, "text/plain; charset=utf-8", Map.of(), text.getBytes(StandardCharsets.UTF_8));
+        return new HttpReply(
+                status,
+                "text/plain; charset=utf-8",
+                Map.of(),
+                text.getBytes(StandardCharsets.UTF_8));
     }
 
     static HttpReply json(Object body) {
-        return new HttpReply(200, "application/json", Map.of(), JsonMapper.shared().writeValueAsBytes(body));
+        return new HttpReply(
+                200, "application/json", Map.of(), JsonMapper.shared().writeValueAsBytes(body));
     }
 
     static boolean acceptsGzip(HttpRequest request) {
@@ -30,7 +43,8 @@ final class Replies {
         } catch (IOException inMemory) {
             throw new UncheckedIOException(inMemory);
         }
-        return new HttpReply(reply.status(), reply.contentType(), reply.headers(), bytes.toByteArray())
+        return new HttpReply(
+                        reply.status(), reply.contentType(), reply.headers(), bytes.toByteArray())
                 .with(Map.of("content-encoding", "gzip"));
     }
 }

@@ -1,7 +1,15 @@
-package io.gantry.control.console; import java.util.List; import io.gantry.common.wire.Identity; import io.gantry.control.aws.auth.Callers; import io.gantry.control.kernel.state.Schema; import java.util.concurrent.CountDownLatch; import java.util.concurrent.TimeUnit; import io.gantry.control.kernel.log.Replica; import java.time.Duration;
+package io.gantry.control.console;
 
+import io.gantry.common.wire.Identity;
+import io.gantry.control.aws.auth.Callers;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Table;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Tells a page that something in its account and region has changed, but not what: any principal
@@ -12,7 +20,8 @@ public final class StateVersions implements AutoCloseable {
     private static final int MAX_POLLS = 200;
 
     /** Tables that change without a change of any resource. */
-    private static final List<String> IGNORED = List.of("logs.", "deadlines", "calls", "consoleGrants");
+    private static final List<String> IGNORED =
+            List.of("logs.", "deadlines", "calls", "consoleGrants");
 
     private final Replica replica;
     private final CountDownLatch closed = new CountDownLatch(1);

@@ -1,9 +1,10 @@
-package io.gantry.control.http; import io.gantry.control.operator.OperatorDownload; import org.jspecify.annotations.Nullable;
+package io.gantry.control.http;
 
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.control.operator.OperatorApi;
+import io.gantry.control.operator.OperatorDownload;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -33,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +66,8 @@ public final class HttpServer implements AutoCloseable {
     private final Dispatcher dispatcher;
     private final Map<String, Page> pages;
     private final Map<String, Upgrade> upgrades;
-    private final OperatorApi operators; private final @Nullable Site site;
+    private final OperatorApi operators;
+    private final @Nullable Site site;
     private final ExecutorService virtualThreads;
     private final ConnectionLimiter connections;
     private final RequestBudget requests;
@@ -83,15 +86,15 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /** Answers the requests of browsers. */
-public interface Site {
-/** Whether a request is the site's; called on an event loop. */
-boolean serves(HttpRequest request);
+    public interface Site {
+        /** Whether a request is the site's; called on an event loop. */
+        boolean serves(HttpRequest request);
 
-/** The reply, with its content if that is streamed. May block. */
-OperatorApi.Download answer(HttpRequest request);
-}
+        /** The reply, with its content if that is streamed. May block. */
+        OperatorApi.Download answer(HttpRequest request);
+    }
 
-/** Listens, with the default limits for this heap. */
+    /** Listens, with the default limits for this heap. */
     public HttpServer(
             Vertx vertx,
             String host,
@@ -130,10 +133,34 @@ OperatorApi.Download answer(HttpRequest request);
             Map<String, Upgrade> upgrades,
             OperatorApi operators,
             ExecutorService virtualThreads,
-            HttpLimits limits) { this(vertx, host, port, dispatcher, pages, upgrades, operators, null, virtualThreads, limits); }
+            HttpLimits limits) {
+        this(
+                vertx,
+                host,
+                port,
+                dispatcher,
+                pages,
+                upgrades,
+                operators,
+                null,
+                virtualThreads,
+                limits);
+    }
 
-/** Listens, and also serves a site. */
-public HttpServer(Vertx vertx, String host, int port, Dispatcher dispatcher, Map<String, Page> pages, Map<String, Upgrade> upgrades, OperatorApi operators, @Nullable Site site, ExecutorService virtualThreads, HttpLimits limits) { this.site = site; this.vertx = vertx;
+    /** Listens, and also serves a site. */
+    public HttpServer(
+            Vertx vertx,
+            String host,
+            int port,
+            Dispatcher dispatcher,
+            Map<String, Page> pages,
+            Map<String, Upgrade> upgrades,
+            OperatorApi operators,
+            @Nullable Site site,
+            ExecutorService virtualThreads,
+            HttpLimits limits) {
+        this.site = site;
+        this.vertx = vertx;
         this.connections = new ConnectionLimiter(limits);
         this.requests = new RequestBudget(limits.bufferBytes());
         this.dispatcher = dispatcher;
@@ -248,7 +275,11 @@ public HttpServer(Vertx vertx, String host, int port, Dispatcher dispatcher, Map
                     Buffer body = parts.getAndSet(Buffer.buffer());
                     if (!request.response().ended()) {
                         HttpRequest whole = received(request, body.getBytes());
-                        if (site != null && site.serves(whole)) { answerSite(request, whole, site); return; } if (operators.isDownload(whole)) {
+                        if (site != null && site.serves(whole)) {
+                            answerSite(request, whole, site);
+                            return;
+                        }
+                        if (operators.isDownload(whole)) {
                             send(request, () -> operators.open(whole));
                             return;
                         }
@@ -272,20 +303,31 @@ public HttpServer(Vertx vertx, String host, int port, Dispatcher dispatcher, Map
     }
 
     /** A stream outlives the request's share of the budget. */
-private void answerSite(HttpServerRequest request, HttpRequest whole, Site site) {
- if (!requests.reserve(whole)) { write(request.response(), RequestBudget.EXHAUSTED); return; }
- send(request, () -> {
-   var content = new AtomicReference<OperatorDownload.Content>();
-   HttpReply reply = requests.handle(whole, () -> reply(() -> {
-       OperatorApi.Download answer = site.answer(whole);
-       content.set(answer.content());
-       return answer.reply();
-   }));
-   return new OperatorApi.Download(reply, content.get());
- });
-}
+    private void answerSite(HttpServerRequest request, HttpRequest whole, Site site) {
+        if (!requests.reserve(whole)) {
+            write(request.response(), RequestBudget.EXHAUSTED);
+            return;
+        }
+        send(
+                request,
+                () -> {
+                    var content = new AtomicReference<OperatorDownload.@Nullable Content>();
+                    HttpReply reply =
+                            requests.handle(
+                                    whole,
+                                    () ->
+                                            reply(
+                                                    () -> {
+                                                        OperatorApi.Download answer =
+                                                                site.answer(whole);
+                                                        content.set(answer.content());
+                                                        return answer.reply();
+                                                    }));
+                    return new OperatorApi.Download(reply, content.get());
+                });
+    }
 
-private void refuseBody(HttpServerRequest request) {
+    private void refuseBody(HttpServerRequest request) {
         reject(
                 request,
                 HttpErrors.reply(
@@ -364,7 +406,13 @@ private void refuseBody(HttpServerRequest request) {
                         OperatorApi.Download download = opening.get();
                         var content = download.content();
                         if (content == null) {
-                            context.runOnContext(go -> answer(request, download.reply())); } else { context.runOnContext(go -> download.reply().headers().forEach(request.response()::putHeader));
+                            context.runOnContext(go -> answer(request, download.reply()));
+                        } else {
+                            context.runOnContext(
+                                    go ->
+                                            download.reply()
+                                                    .headers()
+                                                    .forEach(request.response()::putHeader));
                             new StreamedReply(context, request.response())
                                     .send(download.reply().contentType(), content);
                         }

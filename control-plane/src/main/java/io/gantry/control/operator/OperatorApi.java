@@ -1,4 +1,4 @@
-package io.gantry.control.operator; import java.util.function.Supplier;
+package io.gantry.control.operator;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.wire.Authentication;
@@ -12,8 +12,8 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,12 +39,12 @@ public final class OperatorApi {
     private final Observer observer;
     private final Access authorization;
 
-/** Authorizes calls. */
-@FunctionalInterface
-public interface Access {
-/** Throws a {@link WireException} unless a caller may make the named call. */
-void require(Caller caller, String call, Supplier<JsonNode> request);
-}
+    /** Authorizes calls. */
+    @FunctionalInterface
+    public interface Access {
+        /** Throws a {@link WireException} unless a caller may make the named call. */
+        void require(Caller caller, String call, Supplier<JsonNode> request);
+    }
 
     /** Learns of every call that was answered. */
     @FunctionalInterface
@@ -96,9 +96,11 @@ void require(Caller caller, String call, Supplier<JsonNode> request);
     }
 
     /** The same calls for callers who authenticate in another way. */
-public OperatorApi authenticatedBy(Authentication other) { return new OperatorApi(other, calls, downloads, observer, authorization); }
+    public OperatorApi authenticatedBy(Authentication other) {
+        return new OperatorApi(other, calls, downloads, observer, authorization);
+    }
 
-/** Whether this is where requests for {@code path} belong. */
+    /** Whether this is where requests for {@code path} belong. */
     public static boolean serves(String path) {
         return path.startsWith(PREFIX) || path.equals(EVENTS);
     }
@@ -212,7 +214,7 @@ public OperatorApi authenticatedBy(Authentication other) { return new OperatorAp
     }
 
     /** The parameters of a call; rejects what is not JSON. */
-public static JsonNode body(HttpRequest request) {
+    public static JsonNode body(HttpRequest request) {
         if (request.path().equals(EVENTS)) {
             return parameters(request);
         }

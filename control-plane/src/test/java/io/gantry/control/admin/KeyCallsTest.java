@@ -96,7 +96,7 @@ class KeyCallsTest {
                         Map.of(),
                         (_, _, _, reply) ->
                                 observed.append(new String(reply.body(), StandardCharsets.UTF_8)),
-                        (_, _) -> {});
+                        (_, _, _) -> {});
         var request = new HttpRequest("POST", "/gantry/create-key", null, _ -> null, new byte[0]);
         JsonNode key = JsonMapper.shared().readTree(api.reply(request).body());
         assertThat(secret(key)).hasSize(40);

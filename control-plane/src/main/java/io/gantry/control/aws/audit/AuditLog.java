@@ -46,7 +46,8 @@ public final class AuditLog implements AutoCloseable {
     /** Operators' calls that change nothing. */
     private static final Set<String> LOOKING =
             Set.of(
-                    "members", "status",
+                    "members",
+                    "status",
                     "why",
                     "advise",
                     "plan",
