@@ -58,7 +58,7 @@ import io.gantry.control.services.secretsmanager.core.SecretsState;
 import io.gantry.control.services.servicediscovery.CloudMapModule;
 import io.gantry.control.services.servicediscovery.core.CloudMapState;
 import io.gantry.control.services.sns.SnsModule;
-import io.gantry.control.services.sns.core.SnsSettings;
+import io.gantry.control.services.sns.controller.SnsSettings;
 import io.gantry.control.services.sns.core.SnsState;
 import io.gantry.control.services.ssm.SsmModule;
 import io.gantry.control.services.ssm.core.SsmState;

@@ -32,7 +32,7 @@ class ArchitectureTest {
         "..control.aws.core..",
         "..control.aws.policy..",
         "..control.aws.schedule..",
-        "..control.services.*.core.."
+        "..control.services..core.."
     };
 
     /** A service may depend only on services of a later layer. Each service must be listed. */

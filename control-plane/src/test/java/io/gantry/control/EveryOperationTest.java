@@ -53,9 +53,13 @@ class EveryOperationTest {
     private static final String OTHER_ACCOUNT = "222222222222";
     private static final String PRIVATE = "private-to-the-owner";
 
-    /** These need no permission, or are decided by a role's trust policy. */
+    /** These need no permission, or are decided by a role's trust policy or by a token. */
     private static final Set<String> WITHOUT_PERMISSION =
-            Set.of("sts:GetCallerIdentity", "sts:AssumeRole", "sts:AssumeRoleWithWebIdentity");
+            Set.of(
+                    "sts:GetCallerIdentity",
+                    "sts:AssumeRole",
+                    "sts:AssumeRoleWithWebIdentity",
+                    "sns:ConfirmSubscription");
 
     private final TestNode node = new TestNode();
 

@@ -8,10 +8,10 @@ import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.MemoryHttpClient;
 import io.gantry.common.wire.SigV4;
-import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.crypto.Keyring;
+import io.gantry.control.aws.webhook.WebhookClient;
 import io.gantry.control.kernel.live.LocalLiveStore;
 import io.gantry.control.kernel.log.LocalLog;
 import io.gantry.control.kernel.raft.Release;
@@ -67,7 +67,7 @@ public final class TestNode {
     public DocumentFetcher documents = DocumentFetcher.OFFLINE;
 
     /** Answers the posts of services to users' addresses. */
-    public NodeCalls.Webhooks webhooks =
+    public WebhookClient webhooks =
             (_, _, _, _) -> CompletableFuture.failedFuture(new IOException("no network"));
 
     /** A new installation at the latest feature level. */

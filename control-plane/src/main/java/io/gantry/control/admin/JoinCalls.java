@@ -22,6 +22,7 @@ import io.gantry.control.operator.SensitiveCall;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -112,6 +113,11 @@ public record JoinCalls(
                         expiresAt);
         new SubmittedCall(commands).accept(new JoinGrant.Create(grant));
         return withNodes().put("token", token.text()).put("expiresAt", time(expiresAt));
+    }
+
+    /** The API addresses of all members. */
+    public List<String> nodeAddresses() {
+        return membership.peers().stream().map(MemberCalls::address).toList();
     }
 
     /** Creates the token with which a machine of an Auto Scaling group joins. */

@@ -2,6 +2,7 @@ package io.gantry.control.aws;
 
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Identity;
+import io.gantry.control.aws.webhook.WebhookClient;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -16,16 +17,7 @@ import software.amazon.awssdk.core.SdkPojo;
 public final class NodeCalls {
     private static final String USER_AGENT = "gantry";
 
-    /** A complete response of a webhook. */
-    public record Response(int status, String body) {}
-
-    /** Posts to an address that a user chose, under the outbound policy. */
-    public interface Webhooks {
-        CompletableFuture<Response> post(
-                URI target, Map<String, String> headers, String body, Duration timeout);
-    }
-
-    private record Binding(Dispatcher dispatcher, Executor executor, Webhooks webhooks) {}
+    private record Binding(Dispatcher dispatcher, Executor executor, WebhookClient webhooks) {}
 
     private final ServiceEvents events = new ServiceEvents();
     private volatile @Nullable Binding binding;
@@ -41,7 +33,7 @@ public final class NodeCalls {
      *
      * @param executor runs operations, which block
      */
-    public void bind(Dispatcher dispatcher, Executor executor, Webhooks webhooks) {
+    public void bind(Dispatcher dispatcher, Executor executor, WebhookClient webhooks) {
         binding = new Binding(dispatcher, executor, webhooks);
     }
 
@@ -68,8 +60,8 @@ public final class NodeCalls {
                 bound.executor());
     }
 
-    /** See {@link Webhooks#post}. */
-    public CompletableFuture<Response> post(
+    /** See {@link WebhookClient#post}. */
+    public CompletableFuture<WebhookClient.Response> post(
             URI target, Map<String, String> headers, String body, Duration timeout) {
         Binding bound = binding;
         return bound == null ? starting() : bound.webhooks().post(target, headers, body, timeout);

@@ -1,6 +1,6 @@
 package io.gantry.control.http;
 
-import io.gantry.control.aws.NodeCalls.Response;
+import io.gantry.control.aws.webhook.WebhookClient.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

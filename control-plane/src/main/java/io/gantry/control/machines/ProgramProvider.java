@@ -2,7 +2,6 @@ package io.gantry.control.machines;
 
 import io.gantry.common.check.Check;
 import io.gantry.control.admin.JoinCalls;
-import io.gantry.control.admin.MemberCalls;
 import io.gantry.control.admin.WorkerKeyCalls;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
@@ -19,7 +18,6 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Collectors;
 import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 
 /**
@@ -139,9 +137,7 @@ public final class ProgramProvider implements MachineProvider {
                         "MACHINE_CAPACITY_TYPE",
                         spec.capacityType(),
                         "MACHINE_NODES",
-                        joins.membership().peers().stream()
-                                .map(MemberCalls::address)
-                                .collect(Collectors.joining(","))));
+                        String.join(",", joins.nodeAddresses())));
     }
 
     private CompletableFuture<?> call(

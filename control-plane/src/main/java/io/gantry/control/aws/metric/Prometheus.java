@@ -1,6 +1,6 @@
 package io.gantry.control.aws.metric;
 
-import io.gantry.control.aws.NodeCalls;
+import io.gantry.control.aws.webhook.WebhookClient;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -42,12 +42,12 @@ public final class Prometheus {
 
     private final @Nullable String url;
     private final Set<String> accounts;
-    private final NodeCalls.Webhooks http;
+    private final WebhookClient http;
 
     /**
      * @param accounts those that may read it
      */
-    public Prometheus(@Nullable String url, Set<String> accounts, NodeCalls.Webhooks http) {
+    public Prometheus(@Nullable String url, Set<String> accounts, WebhookClient http) {
         this.url = url;
         this.accounts = Set.copyOf(accounts);
         this.http = http;
@@ -119,7 +119,7 @@ public final class Prometheus {
 
     private static MetricDataResult parse(
             MetricDataResult.Builder result,
-            NodeCalls.Response response,
+            WebhookClient.Response response,
             Instant start,
             long period) {
         JsonNode body =

@@ -11,7 +11,7 @@ import io.gantry.control.services.sns.api.SnsPermissions;
 import io.gantry.control.services.sns.api.Subscriptions;
 import io.gantry.control.services.sns.api.Topics;
 import io.gantry.control.services.sns.controller.DeliveryLoop;
-import io.gantry.control.services.sns.core.SnsSettings;
+import io.gantry.control.services.sns.controller.SnsSettings;
 import java.util.List;
 
 /** Serves Amazon SNS. */

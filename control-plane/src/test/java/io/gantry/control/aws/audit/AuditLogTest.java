@@ -19,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +90,20 @@ class AuditLogTest {
                 .open(request)
                 .writeTo(out);
         return out.toString(StandardCharsets.UTF_8).lines().toList();
+    }
+
+    @Test
+    void aDownloadCanBeLimitedToTheLastRecords() throws IOException {
+        try (AuditLog log = open(time)) {
+            Stream.of("RunTask", "StartTask", "StopTask")
+                    .forEach(name -> log.answered(call(name, run("s"), null)));
+        }
+        var out = new ByteArrayOutputStream();
+        new AuditDownload(new AuditFiles(directory, Duration.ofDays(3)), time)
+                .open(JsonMapper.shared().createObjectNode().put("last", 2))
+                .writeTo(out);
+        assertThat(out.toString(StandardCharsets.UTF_8).lines())
+                .containsExactlyElementsOf(read("1h").subList(1, 3));
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.TestNode;
-import io.gantry.control.aws.NodeCalls;
+import io.gantry.control.aws.webhook.WebhookClient;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.net.URI;
@@ -86,7 +86,7 @@ public abstract class EventsFixture {
                 (uri, headers, body, _) -> {
                     posts.add(new Post(uri, Map.copyOf(headers), body, next.time.nowMillis()));
                     return CompletableFuture.completedFuture(
-                            new NodeCalls.Response(status, "{\"access_token\":\"t0k\"}"));
+                            new WebhookClient.Response(status, "{\"access_token\":\"t0k\"}"));
                 };
     }
 

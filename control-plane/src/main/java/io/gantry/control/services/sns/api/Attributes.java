@@ -2,9 +2,9 @@ package io.gantry.control.services.sns.api;
 
 import static io.gantry.control.services.sns.api.SnsRequests.require;
 
+import io.gantry.control.services.sns.controller.SnsSettings;
 import io.gantry.control.services.sns.core.DeliveryPolicy;
 import io.gantry.control.services.sns.core.SnsJson;
-import io.gantry.control.services.sns.core.SnsSettings;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;

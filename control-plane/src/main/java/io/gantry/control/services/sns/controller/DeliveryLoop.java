@@ -1,11 +1,11 @@
 package io.gantry.control.services.sns.controller;
 
 import io.gantry.common.check.Check;
-import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.metric.MetricId;
 import io.gantry.control.aws.metric.Statistics;
+import io.gantry.control.aws.webhook.WebhookClient;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
@@ -13,7 +13,6 @@ import io.gantry.control.services.sns.core.Deliveries;
 import io.gantry.control.services.sns.core.Deliveries.Delivery;
 import io.gantry.control.services.sns.core.DeliveryPolicy;
 import io.gantry.control.services.sns.core.Envelope;
-import io.gantry.control.services.sns.core.SnsSettings;
 import io.gantry.control.services.sns.core.SnsState;
 import io.gantry.control.services.sns.core.SubscriptionRow;
 import io.gantry.control.services.sns.core.TopicRow;
@@ -103,7 +102,7 @@ public final class DeliveryLoop implements RegionLoop.Step {
                 subscription.isHttp()
                         ? URI.create(subscription.endpoint())
                         : settings.functions().apply(subscription.endpoint());
-        CompletableFuture<NodeCalls.Response> call =
+        CompletableFuture<WebhookClient.Response> call =
                 target == null
                         ? CompletableFuture.failedFuture(
                                 new IOException("the setting functions does not name the function"))

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
-import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.metric.Prometheus;
+import io.gantry.control.aws.webhook.WebhookClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,8 @@ class AlarmsTest {
         on.webhooks =
                 (_, _, body, _) -> {
                     posts.add(body);
-                    return CompletableFuture.completedFuture(new NodeCalls.Response(status, ""));
+                    return CompletableFuture.completedFuture(
+                            new WebhookClient.Response(status, ""));
                 };
     }
 
@@ -216,7 +217,7 @@ class AlarmsTest {
                                 (_, _, form, _) -> {
                                     posts.add(form);
                                     return CompletableFuture.completedFuture(
-                                            new NodeCalls.Response(
+                                            new WebhookClient.Response(
                                                     status,
                                                     status != 200
                                                             ? "down"

@@ -1,4 +1,4 @@
-package io.gantry.control.services.sns.core;
+package io.gantry.control.services.sns.controller;
 
 import java.net.URI;
 import java.util.function.Function;

@@ -1,0 +1,15 @@
+package io.gantry.control.aws.webhook;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Posts to an address that a user chose, under the outbound policy. */
+public interface WebhookClient {
+    /** A complete response. */
+    record Response(int status, String body) {}
+
+    CompletableFuture<Response> post(
+            URI target, Map<String, String> headers, String body, Duration timeout);
+}
