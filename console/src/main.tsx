@@ -1,6 +1,7 @@
 import "./shell/styleNonce";
 import "@mantine/core/styles.css";
 import "./style.css";
+import "./pages/pages.css";
 import { createTheme, MantineProvider } from "@mantine/core";
 import { QueryClientProvider } from "@tanstack/react-query";
 import { createRoot } from "react-dom/client";

@@ -1,6 +1,7 @@
 import { Group, Pagination, Stack, Table, Text, TextInput } from "@mantine/core";
 import { Search } from "lucide-react";
 import { useState, type ReactNode } from "react";
+import { useParam } from "./useParam";
 
 const PAGE_SIZE = 25;
 
@@ -16,7 +17,7 @@ interface Props<R> {
 }
 
 export function DataTable<R>({ label, rows = [], columns, id, empty }: Props<R>) {
-    const [filter, setFilter] = useState("");
+    const [filter, setFilter] = useParam(`${label}-filter`);
     const [chosen, setChosen] = useState(1);
     if (rows.length === 0) return <Empty>{empty}</Empty>;
     const matching = rows.filter((row) => (id(row) ?? "").toLowerCase().includes(filter.trim().toLowerCase()));

@@ -42,6 +42,15 @@ export const NAVIGATION: Record<string, [label: string, path: string, icon: Luci
 
 /** Each page is loaded when it is first opened. */
 export const PAGES: Record<string, ComponentType> = {
+    "/": lazy(() => import("../pages/overview/Overview")),
+    "/clusters/:cluster": lazy(() => import("../pages/clusters/Cluster")),
+    "/definitions": lazy(() => import("../pages/definitions/Definitions")),
+    "/definitions/:family/:revision?": lazy(() => import("../pages/definitions/Definition")),
+    "/logs": lazy(() => import("../pages/logs/Logs")),
+    "/services": lazy(() => import("../pages/services/Services")),
+    "/services/:cluster/:service": lazy(() => import("../pages/services/Service")),
+    "/tasks/:cluster/:task": lazy(() => import("../pages/tasks/Task")),
+    "/workers": lazy(() => import("../pages/workers/Workers")),
     "/alarms": lazy(() => import("../pages/alarms/Alarms")),
     "/alarms/:name": lazy(() => import("../pages/alarms/Alarm")),
     "/audit": lazy(() => import("../pages/audit/Audit")),

@@ -1,4 +1,5 @@
 import { useQuery } from "@tanstack/react-query";
+import { CreateCluster } from "../../actions";
 import { allPages, call, inBatches } from "../../api/calls";
 import { DataTable } from "../../components/DataTable";
 import { path } from "../../components/format";
@@ -24,7 +25,7 @@ export function useClusters() {
 
 export default function Clusters() {
     return (
-        <Page title="Clusters">
+        <Page title="Clusters" actions={<CreateCluster />}>
             <Section>
                 <Loaded query={useClusters()}>
                     {(clusters) => (

@@ -25,6 +25,7 @@ import io.gantry.control.admin.RegionalCall;
 import io.gantry.control.admin.RotateRootKey;
 import io.gantry.control.admin.SaveSnapshot;
 import io.gantry.control.admin.SecretsKeyCalls;
+import io.gantry.control.admin.Summary;
 import io.gantry.control.admin.TransferLeadership;
 import io.gantry.control.admin.Why;
 import io.gantry.control.aws.Authorizer;
@@ -385,6 +386,7 @@ public final class ControlPlane implements AutoCloseable {
         Map<String, OperatorCall> calls =
                 new HashMap<>(new MemberCalls(raft.membership(), client).byName());
         calls.put("transfer-leadership", new TransferLeadership(raft.handover(), Clock.system()));
+        calls.put("summary", new RegionalCall(raft, commands, (own, _) -> new Summary(own)));
         calls.put("why", new RegionalCall(raft, commands, (own, _) -> new Why(own)));
         calls.put(
                 "plan",

@@ -15,8 +15,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.ecs.model.DescribeContainerInstancesRequest;
 import software.amazon.awssdk.services.ecs.model.DescribeServicesRequest;
 import software.amazon.awssdk.services.ecs.model.DescribeTasksRequest;
+import software.amazon.awssdk.services.ecs.model.ListClustersRequest;
+import software.amazon.awssdk.services.ecs.model.ListContainerInstancesRequest;
+import software.amazon.awssdk.services.ecs.model.ListServicesRequest;
+import software.amazon.awssdk.services.ecs.model.ListTasksRequest;
 import tools.jackson.databind.JsonNode;
 
 /** Authorizes operator calls. A few are also allowed to those who may describe their subject. */
@@ -29,6 +34,7 @@ public record OperatorAccess(Authorizer authorizer, Permissions permissions)
                 call,
                 switch (call) {
                     case "why" -> scope -> describing(scope, request.get());
+                    case "summary" -> this::summarizing;
                     case "status" ->
                             _ ->
                                     List.of(
@@ -39,6 +45,52 @@ public record OperatorAccess(Authorizer authorizer, Permissions permissions)
                     case "console-link" -> _ -> List.of();
                     default -> null;
                 });
+    }
+
+    /** What listing and describing all that a {@link Summary} holds would need. */
+    private List<Permission> summarizing(Scope scope) {
+        ClusterState state = ClusterState.of(scope.state());
+        var needed =
+                new ArrayList<>(
+                        of(scope, "ecs:ListClusters", ListClustersRequest.builder().build()));
+        for (String cluster : Summary.clusters(state)) {
+            List<String> services =
+                    Summary.services(state, cluster).map(each -> each.key().name()).toList();
+            List<String> workers =
+                    Summary.workers(state, cluster).map(each -> each.id().toString()).toList();
+            needed.addAll(
+                    of(
+                            scope,
+                            "ecs:ListServices",
+                            ListServicesRequest.builder().cluster(cluster).build()));
+            needed.addAll(
+                    of(
+                            scope,
+                            "ecs:ListTasks",
+                            ListTasksRequest.builder().cluster(cluster).build()));
+            needed.addAll(
+                    of(
+                            scope,
+                            "ecs:ListContainerInstances",
+                            ListContainerInstancesRequest.builder().cluster(cluster).build()));
+            needed.addAll(
+                    of(
+                            scope,
+                            "ecs:DescribeServices",
+                            DescribeServicesRequest.builder()
+                                    .cluster(cluster)
+                                    .services(services)
+                                    .build()));
+            needed.addAll(
+                    of(
+                            scope,
+                            "ecs:DescribeContainerInstances",
+                            DescribeContainerInstancesRequest.builder()
+                                    .cluster(cluster)
+                                    .containerInstances(workers)
+                                    .build()));
+        }
+        return needed;
     }
 
     /** A subject that this state lacks may be either a service or a task. */

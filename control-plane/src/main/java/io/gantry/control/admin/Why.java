@@ -40,7 +40,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Why a task runs where it does, or a service's next task would run there or nowhere. The request
  * names it ({@code subject}) and its {@code cluster}; the answer has sentences ({@code lines}), the
- * {@code criteria} that decide, and what is said of each of the {@code workers}.
+ * {@code criteria} that decide, and what is said of each of the {@code workers}. A service's {@code
+ * causes} are the sentences on what holds it up.
  */
 public record Why(Replica replica) implements OperatorCall {
 
@@ -167,8 +168,16 @@ public record Why(Replica replica) implements OperatorCall {
                                                         each.rollout(),
                                                         each.running(),
                                                         each.pending())));
-        lines.addAll(WhyRollout.lines(state, service, parts));
+        List<String> causes = WhyRollout.lines(state, service, parts);
+        lines.addAll(causes);
         service.events().stream().limit(3).forEach(each -> lines.add("It said: " + each.message()));
+        ObjectNode page = withPlacement(state, service, lanes, lines);
+        causes.forEach(page.putArray("causes")::add);
+        return page;
+    }
+
+    private static ObjectNode withPlacement(
+            ClusterState state, Service service, List<Service> lanes, List<String> lines) {
         if (!service.active() || lanes.isEmpty()) {
             return page(lines, null, null);
         }
@@ -181,7 +190,7 @@ public record Why(Replica replica) implements OperatorCall {
         return next(state, service, next, row, lines);
     }
 
-    private static JsonNode next(
+    private static ObjectNode next(
             ClusterState state,
             Service service,
             Service lane,
@@ -229,7 +238,7 @@ public record Why(Replica replica) implements OperatorCall {
                 Preference.of(tags, state.clusters().get(cluster)));
     }
 
-    private static JsonNode page(
+    private static ObjectNode page(
             List<String> lines, @Nullable Explanation explanation, @Nullable WorkerId chosen) {
         ObjectNode page = JsonMapper.shared().createObjectNode();
         lines.forEach(page.putArray("lines")::add);

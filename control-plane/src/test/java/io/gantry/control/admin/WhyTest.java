@@ -165,7 +165,7 @@ class WhyTest {
     }
 
     /** A node whose copy is that of a lab. */
-    private record Copy(Lab lab) implements Replica {
+    record Copy(Lab lab) implements Replica {
         @Override
         public State state() {
             return lab.state().state();

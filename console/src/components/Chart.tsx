@@ -1,0 +1,101 @@
+import "uplot/dist/uPlot.min.css";
+import { useComputedColorScheme } from "@mantine/core";
+import { useElementSize } from "@mantine/hooks";
+import { useEffect, useRef } from "react";
+import uPlot from "uplot";
+
+const HEIGHT = 130;
+const COMPACT = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
+
+/** A vertical line at a time in seconds since the epoch. */
+export interface Marker {
+    at: number;
+    color: string;
+}
+
+interface Props {
+    label: string;
+    unit: string;
+    times: number[];
+    lines: { label: string; color: string; values: (number | null)[] }[];
+    markers: Marker[];
+}
+
+function drawMarkers(plot: uPlot, markers: Marker[]) {
+    const { ctx, bbox } = plot;
+    ctx.save();
+    ctx.setLineDash([4, 3]);
+    ctx.lineWidth = devicePixelRatio;
+    for (const { at, color } of markers) {
+        const x = plot.valToPos(at, "x", true);
+        if (x < bbox.left) continue;
+        ctx.strokeStyle = color;
+        ctx.beginPath();
+        ctx.moveTo(Math.min(x, bbox.left + bbox.width), bbox.top);
+        ctx.lineTo(Math.min(x, bbox.left + bbox.width), bbox.top + bbox.height);
+        ctx.stroke();
+    }
+    ctx.restore();
+}
+
+function clock(plot: uPlot, ticks: number[]): string[] {
+    const days = (plot.scales.x?.max ?? 0) - (plot.scales.x?.min ?? 0) > 2 * 86_400;
+    const format: Intl.DateTimeFormatOptions = days
+        ? { month: "short", day: "numeric" }
+        : { hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
+    return ticks.map((tick) => new Date(tick * 1000).toLocaleString(undefined, format));
+}
+
+/** A time series chart. Its legend shows the values at the cursor, or else the latest. */
+export function Chart(props: Props) {
+    const { ref, width } = useElementSize<HTMLDivElement>();
+    const dark = useComputedColorScheme() === "dark";
+    const plot = useRef<uPlot>(null);
+    const latest = useRef(props);
+    useEffect(() => {
+        if (!ref.current || width === 0) return;
+        const { lines, unit } = latest.current;
+        const axis = {
+            stroke: dark ? "#a6a9b0" : "#596069",
+            font: "11px system-ui, sans-serif",
+            grid: { stroke: dark ? "#ffffff14" : "#00000010", width: 1 },
+            ticks: { show: false },
+        };
+        const format = (value: number | null | undefined) => (value == null ? "–" : COMPACT.format(value) + unit);
+        const created = new uPlot(
+            {
+                width,
+                height: HEIGHT,
+                padding: [8, 14, 0, 0],
+                cursor: { y: false, drag: { x: false }, sync: { key: "metrics" } },
+                scales: { y: { range: (_plot, _min, max) => [0, Math.max((max ?? 0) * 1.15, 1)] } },
+                axes: [
+                    { ...axis, size: 24, space: 60, values: clock },
+                    { ...axis, size: 42, space: 28, values: (_, ticks) => ticks.map(format) },
+                ],
+                series: [
+                    {},
+                    ...lines.map(({ label, color }, i): uPlot.Series => ({
+                        label,
+                        stroke: color,
+                        fill: i === 0 ? `${color}22` : undefined,
+                        width: 1.5,
+                        points: { show: false },
+                        value: (self, value, series, index) =>
+                            format(index == null ? [...(self.data[series] ?? [])].findLast((v) => v != null) : value),
+                    })),
+                ],
+                hooks: { draw: [(self) => drawMarkers(self, latest.current.markers)] },
+            },
+            [[], ...lines.map(() => [])],
+            ref.current,
+        );
+        plot.current = created;
+        return () => created.destroy();
+    }, [ref, width, dark]);
+    useEffect(() => {
+        latest.current = props;
+        plot.current?.setData([props.times, ...props.lines.map((line) => line.values)]);
+    });
+    return <div ref={ref} className="chart" role="group" aria-label={`Chart of ${props.label}`} />;
+}

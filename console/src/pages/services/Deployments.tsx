@@ -1,0 +1,88 @@
+import type { Service } from "@aws-sdk/client-ecs";
+import { Divider, Group, Stack, Text } from "@mantine/core";
+import { DeploymentControls } from "../../actions";
+import type { Wire } from "../../api/models";
+import { useCall } from "../../api/queries";
+import { DataTable } from "../../components/DataTable";
+import { shortName } from "../../components/format";
+import { Section } from "../../components/Page";
+import { Status, Time } from "../../components/Status";
+import { DefinitionLink } from "../definitions/DefinitionLink";
+import { useRouting } from "./routing";
+import { TaskProgress } from "./ServiceTable";
+
+const MAX_HISTORY = 3;
+
+/** The latest service deployments, newest first. */
+export function useDeploymentHistory(service: Wire<Service>) {
+    const input = { cluster: service.clusterArn, service: service.serviceArn, maxResults: 20 };
+    return useCall("ecs", "listServiceDeployments", input).data?.serviceDeployments ?? [];
+}
+
+export function Deployments({ service }: { service: Wire<Service> }) {
+    const history = useDeploymentHistory(service);
+    const ongoing = history.find((each) => !each.finishedAt)?.serviceDeploymentArn;
+    const detail = useCall(
+        "ecs",
+        "describeServiceDeployments",
+        ongoing ? { serviceDeploymentArns: [ongoing] } : undefined,
+    ).data?.serviceDeployments?.[0];
+    const weights = useRouting(service).data?.weights;
+    const revisions = [detail?.targetServiceRevision, ...(detail?.sourceServiceRevisions ?? [])];
+    const rows = [
+        ...(service.deployments ?? []).map((each) => ({
+            ...each,
+            state: each.status === "PRIMARY" ? each.rolloutState : "previous",
+            traffic: revisions.find((revision) => shortName(revision?.arn) === shortName(each.id))
+                ?.requestedProductionTrafficWeight,
+        })),
+        ...(service.taskSets ?? []).map((each) => ({
+            ...each,
+            desiredCount: each.computedDesiredCount,
+            failedTasks: undefined,
+            state: each.status,
+            traffic: weights?.[each.loadBalancers?.[0]?.targetGroupArn ?? ""],
+        })),
+    ];
+    return (
+        <Section title="Deployments" actions={<DeploymentControls service={service} />}>
+            <DataTable
+                label="deployments"
+                rows={rows}
+                id={(row) => row.id}
+                empty="The service has no deployment or task set."
+                columns={{
+                    Revision: (row) => <DefinitionLink to={row.taskDefinition} />,
+                    State: (row) => <Status of={row.state} />,
+                    "Running tasks": (row) => (
+                        <TaskProgress
+                            running={row.runningCount}
+                            pending={row.pendingCount}
+                            desired={row.desiredCount}
+                        />
+                    ),
+                    ...(rows.some((row) => row.traffic !== undefined) && {
+                        Traffic: (row: { traffic?: number }) =>
+                            row.traffic !== undefined && <b>{+row.traffic.toFixed(1)}%</b>,
+                    }),
+                    Failed: (row) => row.failedTasks,
+                    Started: (row) => <Time at={row.createdAt} />,
+                }}
+            />
+            {(history.length > 1 || detail?.lifecycleStage) && (
+                <Stack gap={6}>
+                    <Divider my={4} label="History" labelPosition="left" />
+                    {history.slice(0, MAX_HISTORY).map((each) => (
+                        <Group key={each.serviceDeploymentArn} gap="xs">
+                            <Status of={each.status} />
+                            {each.serviceDeploymentArn === ongoing && <Status of={detail?.lifecycleStage} />}
+                            <Text size="sm" c="dimmed" className="break">
+                                <Time at={each.createdAt} /> {each.statusReason && `· ${each.statusReason}`}
+                            </Text>
+                        </Group>
+                    ))}
+                </Stack>
+            )}
+        </Section>
+    );
+}

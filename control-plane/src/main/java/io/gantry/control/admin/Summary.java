@@ -1,0 +1,81 @@
+package io.gantry.control.admin;
+
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.operator.OperatorCall;
+import io.gantry.control.services.ecs.core.state.Cluster;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Deployment;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.List;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * One compact row for each of a region's {@code services} and {@code workers}. It reads no task,
+ * and is a small fraction of the size of their descriptions.
+ */
+public record Summary(Replica replica) implements OperatorCall {
+    @Override
+    public JsonNode answer(JsonNode request) {
+        ClusterState state = Subjects.fresh(replica);
+        ObjectNode summary = JsonMapper.shared().createObjectNode();
+        ArrayNode services = summary.putArray("services");
+        ArrayNode workers = summary.putArray("workers");
+        for (String cluster : clusters(state)) {
+            services(state, cluster).forEach(each -> describe(each, services.addObject()));
+            workers(state, cluster).forEach(each -> describe(each, workers.addObject()));
+        }
+        return summary;
+    }
+
+    static List<String> clusters(ClusterState state) {
+        return state.clusters().values().filter(Cluster::active).map(Cluster::name).toList();
+    }
+
+    static Stream<Service> services(ClusterState state, String cluster) {
+        return state.servicesOf(cluster)
+                .filter(each -> each.status() != Service.LifeStatus.INACTIVE);
+    }
+
+    static Stream<Worker> workers(ClusterState state, String cluster) {
+        return state.workersOf(cluster).filter(each -> each.status() != Worker.Status.INACTIVE);
+    }
+
+    private static void describe(Service service, ObjectNode row) {
+        List<Deployment> all = service.deployments();
+        Deployment primary = service.external() ? service.primarySet() : service.primary();
+        row.put("cluster", service.key().cluster())
+                .put("name", service.key().name())
+                .put("status", service.status().name())
+                .put("definition", primary == null ? "" : primary.taskDefinition().toString())
+                .put("desired", service.desiredCount())
+                .put("running", all.stream().mapToInt(Deployment::running).sum())
+                .put("pending", all.stream().mapToInt(Deployment::pending).sum())
+                .put("rollout", service.external() ? "" : service.primary().rollout().name())
+                .put("failed", primary == null ? 0 : primary.failed())
+                .put(
+                        "event",
+                        service.events().isEmpty() ? "" : service.events().getFirst().message());
+    }
+
+    private static void describe(Worker worker, ObjectNode row) {
+        String id = worker.id().toString();
+        row.put("id", id)
+                .put("cluster", worker.cluster())
+                .put("name", worker.attributes().getOrDefault("gantry.worker-name", id))
+                .put("zone", worker.attributes().getOrDefault("ecs.availability-zone", ""))
+                .put("status", worker.status().name())
+                .put("connected", worker.connected())
+                .put("cpu", worker.total().cpuUnits())
+                .put("memory", worker.total().memoryMib())
+                .put("freeCpu", worker.free().cpuUnits())
+                .put("freeMemory", worker.free().memoryMib())
+                .put("tasks", worker.running() + worker.pending());
+        ObjectNode groups = row.putObject("groups");
+        worker.groups().wanted().forEach(groups::put);
+    }
+}
