@@ -23,6 +23,7 @@
         <module>worker</module>
         <module>simulator</module>
         <module>bench</module>
+        <module>console</module>
         <module>deploy</module>
     </modules>
 
@@ -105,6 +106,11 @@
             <dependency>
                 <groupId>io.gantry</groupId>
                 <artifactId>bench</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.gantry</groupId>
+                <artifactId>console</artifactId>
                 <version>${project.version}</version>
             </dependency>
 

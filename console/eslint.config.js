@@ -7,6 +7,7 @@ export default ts.config(
     js.configs.recommended,
     ts.configs.recommended,
     hooks.configs["recommended-latest"],
+    { files: ["test/**"], languageOptions: { globals: { fetch: "readonly", process: "readonly", URL: "readonly" } } },
     {
         rules: {
             "no-restricted-syntax": [

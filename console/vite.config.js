@@ -1,4 +1,7 @@
+import { licences } from "./licences.js";
+
 export default {
+    plugins: [licences],
     base: "/console/",
     html: { cspNonce: "CSP_NONCE" },
     build: {

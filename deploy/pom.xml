@@ -38,6 +38,11 @@
             <artifactId>bench</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.gantry</groupId>
+            <artifactId>console</artifactId>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
             <groupId>info.picocli</groupId>
             <artifactId>picocli</artifactId>
         </dependency>
@@ -173,6 +178,13 @@
                             <resources>
                                 <resource>
                                     <directory>src/main/dist</directory>
+                                </resource>
+                                <resource>
+                                    <directory>../console/target/classes/console</directory>
+                                    <includes>
+                                        <include>THIRD-PARTY-console.txt</include>
+                                    </includes>
+                                    <targetPath>lib</targetPath>
                                 </resource>
                             </resources>
                         </configuration>

@@ -35,6 +35,7 @@ install_node_modules() {
 
 install_clients() {
     require_commands aws:awscli node:nodejs npm:npm curl:curl shellcheck:shellcheck prometheus:prometheus
+    require_commands chromium:chromium
     python3 -c 'import boto3' 2>/dev/null || install_packages python3-boto3
     install_node_modules
     if ! command -v session-manager-plugin >/dev/null; then

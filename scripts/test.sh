@@ -9,12 +9,23 @@ mkdir -p -- "$GANTRY_HOME/logs"
 . scripts/machine.sh
 # shellcheck source=scripts/test-tools.sh
 . scripts/test-tools.sh
+# shellcheck source=scripts/console.sh
+. scripts/console.sh
 
 # Checks all shell scripts but those that are older than the check.
 lint_scripts() {
     command -v shellcheck >/dev/null || return 0
     find scripts .ci ./*/src deploy/images deploy/package -name '*.sh' -print |
         sed 's,^\./,,' | grep -vxFf scripts/unchecked-scripts.txt | xargs shellcheck -x
+}
+
+# Runs tsc on the console's source, and ESLint on its source and tests.
+check_console() {
+    if has_node && install_console_modules all; then
+        (cd console && npm run check)
+    else
+        setup_failed 'Checking the console needs Node.js 18 or later, npm, and the npm registry.'
+    fi
 }
 
 # Lists the skipped tests that are not expected to be skipped. In CI they fail the run.
@@ -40,6 +51,7 @@ if [ "${1:-}" = --full ]; then
     options=(-Dtest.jit=-XX:+TieredCompilation -DexcludedGroups=none -Dgantry.system=full '-Dgantry.mutants=.*' -Dgantry.fuzz=200000 "-Dgantry.seed=$seed")
 fi
 lint_scripts
+check_console
 start_dockerd
 
 status=0

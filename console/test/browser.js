@@ -69,5 +69,8 @@ export async function assertAccessible(page) {
     await page.evaluate(axe.source);
     const { violations } = await page.evaluate("axe.run()");
     const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
-    assert.deepEqual(serious.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`)), []);
+    assert.deepEqual(
+        serious.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`)),
+        [],
+    );
 }

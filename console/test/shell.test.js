@@ -27,6 +27,9 @@ test("a link signs in once, and the page is live, accessible and self-contained"
 
     await signIn(page, "/clusters");
     await page.getByRole("heading", { name: "Clusters" }).waitFor();
-    assert.deepEqual(requests.filter((url) => !url.startsWith(`${endpoint}/`)), []);
+    assert.deepEqual(
+        requests.filter((url) => !url.startsWith(`${endpoint}/`)),
+        [],
+    );
     assert.deepEqual(problems, []);
 });

@@ -10,7 +10,17 @@ import org.junit.jupiter.api.Test;
 
 class LicencesIT {
     private static final String OWN =
-            "(gantry|common|control-plane|worker|simulator|bench)(-worker|-[0-9.]+)?\\.jar";
+            "(gantry|common|control-plane|worker|simulator|bench|console)(-worker|-[0-9.]+)?\\.jar";
+
+    @Test
+    void theLibrariesOfTheConsoleAreListed() {
+        assertThat(
+                        Path.of(
+                                System.getProperty("gantry.distribution"),
+                                "lib/THIRD-PARTY-console.txt"))
+                .content()
+                .contains("react-dom-", "@xterm/xterm-", "Permission is hereby granted");
+    }
 
     @Test
     void everyLibraryIsListedWithALicence() throws IOException {

@@ -31,8 +31,9 @@ public final class ConsoleFiles {
     private static final String NONCE_PLACEHOLDER = "CSP_NONCE";
     private static final String NOT_BUILT =
             """
-            This build of Gantry has no console, because Node.js was missing.
-            Install Node.js 18 or later with npm, then run "./gantry restart". The packages always contain the console.
+            This build of Gantry has no console, because Node.js or its registry was missing.
+            Install Node.js 18 or later with npm, then run "./gantry build" and "./gantry restart".
+            The packages always contain the console.
             """;
 
     private final String directory;

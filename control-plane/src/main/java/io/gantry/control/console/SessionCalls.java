@@ -69,8 +69,7 @@ public record SessionCalls(
         State root = authentication.replica().state();
         String account = Callers.namespace(root, caller).account();
         var regions = new TreeSet<>(List.of(authentication.homeRegion(), caller.region()));
-        root.regions()
-                .values()
+        root.everywhere()
                 .map(State::realm)
                 .filter(Objects::nonNull)
                 .filter(realm -> realm.account().equals(account))
