@@ -8,7 +8,7 @@ cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
 
 rm -rf console/target/classes
 mkdir -p console/target/classes
-if has_node && install_console_modules build; then
+if has_node 18 && install_console_modules build; then
     cd console
     exec npm run build
 fi

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Prepares the build of the console. Source it from the repository's root.
 
+# has_node VERSION: whether npm and at least that major version of Node.js are installed.
 has_node() {
-    command -v npm >/dev/null && node -e 'process.exit(parseInt(process.versions.node) < 18 ? 1 : 0)' 2>/dev/null
+    command -v npm >/dev/null && node -e "process.exit(parseInt(process.versions.node) < $1 ? 1 : 0)" 2>/dev/null
 }
 
 # install_console_modules build|all: installs what the lock file names, unless it is installed.

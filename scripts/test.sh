@@ -21,7 +21,12 @@ lint_scripts() {
 
 # Runs tsc on the console's source, and ESLint on its source and tests.
 check_console() {
-    if has_node && install_console_modules all; then
+    # Playwright needs a later Node.js than the build, and than Debian 12 has.
+    if ! has_node 20; then
+        conda_install nodejs nodejs=22
+        export PATH=$GANTRY_TEST_TOOLS/nodejs/bin:$PATH
+    fi
+    if has_node 18 && install_console_modules all; then
         (cd console && npm run check)
     else
         setup_failed 'Checking the console needs Node.js 18 or later, npm, and the npm registry.'
