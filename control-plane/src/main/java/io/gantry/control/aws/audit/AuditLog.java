@@ -48,6 +48,7 @@ public final class AuditLog implements AutoCloseable {
             Set.of(
                     "members",
                     "status",
+                    "summary",
                     "why",
                     "advise",
                     "plan",
