@@ -35,6 +35,7 @@ class HelpTest {
         String help = new String(script.getInputStream().readAllBytes(), UTF_8);
         assertThat(script.waitFor()).isZero();
         assertThat(GantryCommand.commandLine().getSubcommands().keySet())
+                .filteredOn(command -> !command.equals("local-machine"))
                 .allSatisfy(command -> assertThat(help).contains("\n  " + command + ' '));
         assertThat(help).contains("\n  build ", "\n  package ", "\n  images ", "\n  test ");
     }

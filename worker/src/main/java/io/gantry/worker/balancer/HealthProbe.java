@@ -105,9 +105,12 @@ final class HealthProbe {
         HttpClient client =
                 network.call(
                         vertx ->
-                                vertx.createHttpClient(
-                                        Upstream.clientOptions(
-                                                check.protocol() == Protocol.HTTPS, true)));
+                                Upstream.clientBuilder(
+                                                vertx,
+                                                check.protocol() == Protocol.HTTPS,
+                                                true,
+                                                Network.CONNECT_TIMEOUT_MILLIS)
+                                        .build());
         result.future().onComplete(_ -> client.close());
         network.call(
                         _ ->

@@ -1,6 +1,11 @@
 package io.gantry.worker.balancer;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 import org.slf4j.Logger;
@@ -19,6 +24,24 @@ final class Sockets {
 
     static Channel channel(HttpConnection connection) {
         return ((ConnectionBase) connection).channel();
+    }
+
+    /**
+     * Lets a new connection to a target read header lines that end in LF alone, as CGI scripts
+     * write them. Netty's only other switch for this would also apply to clients' requests.
+     */
+    static void acceptBareLineFeeds(HttpConnection connection, HttpClientOptions options) {
+        ChannelPipeline pipeline = channel(connection).pipeline();
+        ChannelHandlerContext strict = pipeline.context(HttpClientCodec.class);
+        if (strict != null) {
+            var config =
+                    new HttpDecoderConfig()
+                            .setStrictLineParsing(false)
+                            .setMaxHeaderSize(options.getMaxHeaderSize())
+                            .setMaxChunkSize(options.getMaxChunkSize());
+            pipeline.replace(
+                    strict.name(), strict.name(), new HttpClientCodec(config, false, false));
+        }
     }
 
     /** Closes at once; an orderly close would wait for output that the peer may never read. */

@@ -9,7 +9,9 @@ import io.gantry.worker.balancer.core.ServiceConnectAttributes;
 import io.gantry.worker.balancer.core.StickyCookie;
 import io.gantry.worker.balancer.core.TargetChoice;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientBuilder;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpConnection;
@@ -64,7 +66,16 @@ final class Upstream implements TargetChoice.Candidate {
         return "HTTP2".equals(group.protocolVersion()) || "GRPC".equals(group.protocolVersion());
     }
 
-    static HttpClientOptions clientOptions(boolean tls, boolean http2) {
+    static HttpClientBuilder clientBuilder(
+            Vertx vertx, boolean tls, boolean http2, int connectTimeoutMillis) {
+        HttpClientOptions options =
+                clientOptions(tls, http2).setConnectTimeout(connectTimeoutMillis);
+        return vertx.httpClientBuilder()
+                .with(options)
+                .withConnectHandler(connection -> Sockets.acceptBareLineFeeds(connection, options));
+    }
+
+    private static HttpClientOptions clientOptions(boolean tls, boolean http2) {
         return new HttpClientOptions()
                 .setProtocolVersion(http2 ? HttpVersion.HTTP_2 : HttpVersion.HTTP_1_1)
                 .setHttp2ClearTextUpgrade(false)
@@ -72,7 +83,6 @@ final class Upstream implements TargetChoice.Candidate {
                 .setUseAlpn(tls && http2)
                 .setTrustAll(true)
                 .setVerifyHost(false)
-                .setConnectTimeout(Network.CONNECT_TIMEOUT_MILLIS)
                 .setKeepAliveTimeout(POOLED_IDLE_SECONDS)
                 .setHttp2MultiplexingLimit(128)
                 .setMaxChunkSize(64 * 1024)
@@ -85,12 +95,13 @@ final class Upstream implements TargetChoice.Candidate {
                 vertx -> {
                     if (client == null) {
                         client =
-                                vertx.createHttpClient(
-                                        clientOptions(tls, http2)
-                                                .setConnectTimeout(connectTimeoutMillis),
-                                        new PoolOptions()
-                                                .setHttp1MaxSize(http2 ? 128 : MAX_CONNECTIONS)
-                                                .setHttp2MaxSize(128));
+                                clientBuilder(vertx, tls, http2, connectTimeoutMillis)
+                                        .with(
+                                                new PoolOptions()
+                                                        .setHttp1MaxSize(
+                                                                http2 ? 128 : MAX_CONNECTIONS)
+                                                        .setHttp2MaxSize(128))
+                                        .build();
                     }
                     return client.request(method, target.port(), target.address(), uri);
                 });

@@ -233,6 +233,7 @@ final class HttpFramingTest {
         for (String response :
                 List.of(
                         "HTTP/1.0 200 OK\r\n\r\nok",
+                        "HTTP/1.1 200 OK\r\nContent-Type: text/plain\n\nok",
                         "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nok",
                         "HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok")) {
             serveText(response);
