@@ -109,6 +109,9 @@ data-dir: /var/lib/gantry/control-plane
 #functions:
 #  - approve=http://10.0.0.9:8080/approve
 
+# "aws" makes target tracking wait for 3 and 15 one-minute datapoints. The same on all nodes.
+#scaling-timing: fast
+
 # The Prometheus that answers the PromQL queries of alarms and scaling policies, and the accounts
 # besides the installation's own that may query it. The same on all nodes.
 #prometheus-url: http://10.0.0.9:9090
