@@ -92,7 +92,7 @@ final class MemberTable {
     /** The table as it is in the documentation. */
     String text() {
         var text = new StringBuilder(HEAD);
-        text.append("\nNot served, as there is no load balancer that a gateway would need: ")
+        text.append("\nThe operations on gateways, which are distinct from Express services, are not served: ")
                 .append(String.join(", ", notServed()))
                 .append(". Their answer is the error `UnknownOperationException`.\n");
         found.forEach(
@@ -146,7 +146,7 @@ final class MemberTable {
         Notes.Note note = outcome.kind() == Trial.Kind.ACTS ? null : notes.of(path.key());
         if (outcome.kind() == Trial.Kind.REFUSED
                 && note != null
-                && note.words().startsWith("refused")) {
+                && note.words().contains("refused")) {
             return note.words();
         }
         String words =

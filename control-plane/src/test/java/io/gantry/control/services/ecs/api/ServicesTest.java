@@ -315,6 +315,7 @@ class ServicesTest {
         refused(
                 "Invalid expression in 'placementConstraints': Expected a subject",
                 r -> r.placementConstraints(p -> p.type("memberOf").expression("x")));
+        create(r -> {});
         assertThatThrownBy(() -> update(r -> r.serviceRegistries(s -> s.registryArn("x"))))
                 .isInstanceOf(InvalidParameterException.class)
                 .hasMessageContaining("The Cloud Map service does not exist");
