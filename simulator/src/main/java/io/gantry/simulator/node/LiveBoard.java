@@ -1,6 +1,5 @@
 package io.gantry.simulator.node;
 
-import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.live.LiveStore;
 import io.gantry.simulator.net.Network;
@@ -46,7 +45,6 @@ final class LiveBoard {
         private final String node;
         private final List<Consumer<MetricBatch>> metricListeners = new ArrayList<>();
         private final Map<WorkerId, Heartbeat> heartbeats = new HashMap<>();
-        private final Map<TaskId, Utilisation> utilisations = new HashMap<>();
         private final Map<WorkerId, MachineHealth> healths = new HashMap<>();
 
         private View(String node) {
@@ -73,16 +71,6 @@ final class LiveBoard {
                     view.heartbeats.remove(worker);
                 }
             }
-        }
-
-        @Override
-        public void utilisation(Map<TaskId, Utilisation> tasks) {
-            utilisations.putAll(tasks);
-        }
-
-        @Override
-        public @Nullable Utilisation utilisation(TaskId task) {
-            return utilisations.get(task);
         }
 
         @Override

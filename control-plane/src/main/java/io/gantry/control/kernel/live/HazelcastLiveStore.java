@@ -8,7 +8,6 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.instance.impl.HazelcastInstanceFactory;
 import com.hazelcast.map.IMap;
 import com.hazelcast.topic.ITopic;
-import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.tls.NodeTls;
 import java.net.InetAddress;
@@ -52,7 +51,6 @@ public final class HazelcastLiveStore implements LiveStore {
     private record Joined(
             HazelcastInstance hazelcast,
             IMap<String, Heartbeat> heartbeats,
-            IMap<String, Utilisation> utilisations,
             IMap<String, MachineHealth> healths,
             ITopic<Notice> notices,
             ITopic<Taken> taken,
@@ -107,6 +105,7 @@ public final class HazelcastLiveStore implements LiveStore {
         network.getJoin().getMulticastConfig().setEnabled(false);
         network.getJoin().getTcpIpConfig().setEnabled(true).setMembers(members);
         config.addMapConfig(volatileMap("heartbeat"));
+        // Nodes of earlier releases write this map during an upgrade, and its entries must expire.
         config.addMapConfig(volatileMap("utilisation"));
         config.addMapConfig(volatileMap("health").setTimeToLiveSeconds(HEALTH_KEPT_SECONDS));
         return new HazelcastLiveStore(config, host, tls);
@@ -137,7 +136,6 @@ public final class HazelcastLiveStore implements LiveStore {
                         new Joined(
                                 hazelcast,
                                 hazelcast.getMap("heartbeat"),
-                                hazelcast.getMap("utilisation"),
                                 hazelcast.getMap("health"),
                                 topic(hazelcast, "notice", subscribers),
                                 topic(hazelcast, "taken", takers),
@@ -209,18 +207,6 @@ public final class HazelcastLiveStore implements LiveStore {
                 store ->
                         store.heartbeats.submitToKey(
                                 worker.toString(), new ForgetSession(session)));
-    }
-
-    @Override
-    public void utilisation(Map<TaskId, Utilisation> tasks) {
-        var rows = new HashMap<String, Utilisation>();
-        tasks.forEach((task, used) -> rows.put(task.toString(), used));
-        attempt(store -> store.utilisations.setAllAsync(rows));
-    }
-
-    @Override
-    public @Nullable Utilisation utilisation(TaskId task) {
-        return lookUp(store -> store.utilisations.get(task.toString()));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.gantry.control.kernel.live;
 
-import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import java.io.Serializable;
 import java.util.List;
@@ -20,15 +19,6 @@ public interface LiveStore extends AutoCloseable {
      * @param seenAtMillis by that node's clock
      */
     record Heartbeat(long session, String node, long seenAtMillis) implements Serializable {}
-
-    /**
-     * What a task used lately.
-     *
-     * @param cpuUnits 1,024 per core
-     * @param memoryMib mebibytes
-     * @param atMillis when it was measured, by the node that was told
-     */
-    record Utilisation(double cpuUnits, double memoryMib, long atMillis) implements Serializable {}
 
     /**
      * How the parts of a machine feel, as its agent has told.
@@ -89,10 +79,6 @@ public interface LiveStore extends AutoCloseable {
 
     /** Forgets a worker's heartbeat if it is of this session. */
     void remove(WorkerId worker, long session);
-
-    void utilisation(Map<TaskId, Utilisation> tasks);
-
-    @Nullable Utilisation utilisation(TaskId task);
 
     void health(WorkerId worker, MachineHealth health);
 

@@ -1,6 +1,6 @@
 /**
  * What is nice to know now and may be lost at any time: heartbeats, who holds which connection, the
- * latest utilisation. {@link io.gantry.control.kernel.live.LiveStore} is never the truth for
+ * health of workers. {@link io.gantry.control.kernel.live.LiveStore} is never the truth for
  * anything that must survive.
  */
 @NullMarked

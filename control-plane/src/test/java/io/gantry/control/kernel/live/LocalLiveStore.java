@@ -1,6 +1,5 @@
 package io.gantry.control.kernel.live;
 
-import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** {@link LiveStore} without other nodes, for tests. */
 public final class LocalLiveStore implements LiveStore {
     private final Map<WorkerId, Heartbeat> heartbeats = new ConcurrentHashMap<>();
-    private final Map<TaskId, Utilisation> utilisations = new ConcurrentHashMap<>();
     private final Map<WorkerId, MachineHealth> healths = new ConcurrentHashMap<>();
     private final List<Consumer<Notice>> subscribers = new CopyOnWriteArrayList<>();
     private final List<Consumer<Taken>> takers = new CopyOnWriteArrayList<>();
@@ -52,16 +50,6 @@ public final class LocalLiveStore implements LiveStore {
     public void remove(WorkerId worker, long session) {
         heartbeats.computeIfPresent(
                 worker, (id, known) -> known.session() <= session ? null : known);
-    }
-
-    @Override
-    public void utilisation(Map<TaskId, Utilisation> tasks) {
-        utilisations.putAll(tasks);
-    }
-
-    @Override
-    public @Nullable Utilisation utilisation(TaskId task) {
-        return utilisations.get(task);
     }
 
     @Override
@@ -119,7 +107,6 @@ public final class LocalLiveStore implements LiveStore {
     @Override
     public void close() {
         heartbeats.clear();
-        utilisations.clear();
         healths.clear();
     }
 }
