@@ -1,6 +1,7 @@
 package io.gantry.control.aws;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.core.traits.ListTrait;
@@ -24,8 +25,9 @@ public final class ModelCopy {
         return builder;
     }
 
-    private static Object converted(SdkField<?> field, Object value) {
+    private static @Nullable Object converted(SdkField<?> field, @Nullable Object value) {
         return switch (value) {
+            case null -> null;
             case SdkPojo nested -> ((Buildable) into(field.constructor().get(), nested)).build();
             case List<?> list ->
                     list.stream()

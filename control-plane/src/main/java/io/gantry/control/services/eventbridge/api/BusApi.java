@@ -4,10 +4,10 @@ import static io.gantry.control.services.eventbridge.core.EventBridgeState.BUSES
 import static io.gantry.control.services.eventbridge.core.EventBridgeState.DEFAULT_BUS;
 
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.services.eventbridge.invoke.SdkJson;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -38,9 +38,10 @@ final class BusApi {
                 .reads(
                         DescribeEventBusRequest.class,
                         (context, request) ->
-                                SdkJson.copy(
-                                        get(context, request.name()).model(),
-                                        DescribeEventBusResponse.class))
+                                ModelCopy.into(
+                                                DescribeEventBusResponse.builder(),
+                                                get(context, request.name()).model())
+                                        .build())
                 .reads(ListEventBusesRequest.class, BusApi::list);
     }
 
@@ -94,7 +95,7 @@ final class BusApi {
                                                     .lastModifiedTime(context.node().clock().now())
                                                     .build());
                                 });
-        return SdkJson.copy(stored.model(), UpdateEventBusResponse.class);
+        return ModelCopy.into(UpdateEventBusResponse.builder(), stored.model()).build();
     }
 
     private static SdkPojo delete(RequestContext context, DeleteEventBusRequest request) {

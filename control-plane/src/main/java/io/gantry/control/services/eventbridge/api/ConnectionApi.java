@@ -4,6 +4,7 @@ import static io.gantry.control.services.eventbridge.core.EventBridgeState.CONNE
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.EncryptedResources;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.kernel.resource.Resource;
@@ -53,13 +54,12 @@ final class ConnectionApi {
                 .writes(
                         DeleteConnectionRequest.class,
                         (context, request) ->
-                                SdkJson.copy(
+                                ModelCopy.into(
+                                                DeleteConnectionResponse.builder(),
                                                 encrypted(context)
                                                         .delete(request.name())
                                                         .model()
-                                                        .connection(),
-                                                DeleteConnectionResponse.class)
-                                        .toBuilder()
+                                                        .connection())
                                         .connectionState(ConnectionState.DELETING)
                                         .build())
                 .reads(
@@ -67,8 +67,8 @@ final class ConnectionApi {
                         (context, request) -> {
                             ConnectionRow row =
                                     context.resources(CONNECTIONS).get(request.name()).model();
-                            return SdkJson.copy(row.connection(), DescribeConnectionResponse.class)
-                                    .toBuilder()
+                            return ModelCopy.into(
+                                            DescribeConnectionResponse.builder(), row.connection())
                                     .description(row.description())
                                     .authParameters(row.visible())
                                     .build();
@@ -102,12 +102,13 @@ final class ConnectionApi {
                         .build();
         ObjectNode parameters = SdkJson.of(request.authParameters());
         ConnectionRow row = row(context, connection, request.description(), parameters);
-        return SdkJson.copy(
-                encrypted(context)
-                        .put(() -> Resource.of(request.name(), row), bytes(parameters))
-                        .model()
-                        .connection(),
-                CreateConnectionResponse.class);
+        return ModelCopy.into(
+                        CreateConnectionResponse.builder(),
+                        encrypted(context)
+                                .put(() -> Resource.of(request.name(), row), bytes(parameters))
+                                .model()
+                                .connection())
+                .build();
     }
 
     private static SdkPojo update(RequestContext context, UpdateConnectionRequest request) {
@@ -136,22 +137,25 @@ final class ConnectionApi {
                                 ? old.model().description()
                                 : request.description(),
                         parameters);
-        return SdkJson.copy(
-                encrypted(context)
-                        .put(
-                                () -> {
-                                    if (context.resources(CONNECTIONS).get(old.id()).version()
-                                            != old.version()) {
-                                        throw AwsErrors.of(
-                                                "ConcurrentModificationException",
-                                                "The connection was changed concurrently.");
-                                    }
-                                    return old.withModel(row);
-                                },
-                                bytes(parameters))
-                        .model()
-                        .connection(),
-                UpdateConnectionResponse.class);
+        return ModelCopy.into(
+                        UpdateConnectionResponse.builder(),
+                        encrypted(context)
+                                .put(
+                                        () -> {
+                                            if (context.resources(CONNECTIONS)
+                                                            .get(old.id())
+                                                            .version()
+                                                    != old.version()) {
+                                                throw AwsErrors.of(
+                                                        "ConcurrentModificationException",
+                                                        "The connection was changed concurrently.");
+                                            }
+                                            return old.withModel(row);
+                                        },
+                                        bytes(parameters))
+                                .model()
+                                .connection())
+                .build();
     }
 
     private static void merge(ObjectNode into, JsonNode changes) {

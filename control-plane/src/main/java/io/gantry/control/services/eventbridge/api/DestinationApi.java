@@ -4,6 +4,7 @@ import static io.gantry.control.services.eventbridge.core.EventBridgeState.CONNE
 import static io.gantry.control.services.eventbridge.core.EventBridgeState.DESTINATIONS;
 
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
@@ -49,10 +50,9 @@ final class DestinationApi {
                         (context, request) -> {
                             DestinationRow row =
                                     context.resources(DESTINATIONS).get(request.name()).model();
-                            return SdkJson.copy(
-                                            withState(context, row),
-                                            DescribeApiDestinationResponse.class)
-                                    .toBuilder()
+                            return ModelCopy.into(
+                                            DescribeApiDestinationResponse.builder(),
+                                            withState(context, row))
                                     .description(row.description())
                                     .build();
                         })
@@ -119,7 +119,9 @@ final class DestinationApi {
                                                 context,
                                                 new DestinationRow(defaults, null),
                                                 request)));
-        return SdkJson.copy(withState(context, stored.model()), CreateApiDestinationResponse.class);
+        return ModelCopy.into(
+                        CreateApiDestinationResponse.builder(), withState(context, stored.model()))
+                .build();
     }
 
     private static SdkPojo update(RequestContext context, UpdateApiDestinationRequest request) {
@@ -128,7 +130,9 @@ final class DestinationApi {
                         .update(
                                 request.name(),
                                 row -> row.withModel(changed(context, row.model(), request)));
-        return SdkJson.copy(withState(context, stored.model()), UpdateApiDestinationResponse.class);
+        return ModelCopy.into(
+                        UpdateApiDestinationResponse.builder(), withState(context, stored.model()))
+                .build();
     }
 
     private static SdkPojo list(RequestContext context, ListApiDestinationsRequest request) {

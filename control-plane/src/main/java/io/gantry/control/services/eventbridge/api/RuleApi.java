@@ -5,12 +5,12 @@ import static io.gantry.control.services.eventbridge.core.EventBridgeState.DEFAU
 import static io.gantry.control.services.eventbridge.core.EventBridgeState.RULES;
 
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.schedule.Schedule;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.eventbridge.core.RuleRow;
-import io.gantry.control.services.eventbridge.invoke.SdkJson;
 import io.gantry.control.services.eventbridge.pattern.EventPattern;
 import java.util.List;
 import java.util.Objects;
@@ -63,7 +63,8 @@ final class RuleApi {
                 .reads(
                         DescribeRuleRequest.class,
                         (context, request) ->
-                                SdkJson.copy(
+                                ModelCopy.into(
+                                                DescribeRuleResponse.builder(),
                                                 context.resources(RULES)
                                                         .get(
                                                                 id(
@@ -71,9 +72,7 @@ final class RuleApi {
                                                                         request.eventBusName(),
                                                                         request.name()))
                                                         .model()
-                                                        .rule(),
-                                                DescribeRuleResponse.class)
-                                        .toBuilder()
+                                                        .rule())
                                         .createdBy(context.region().account())
                                         .build())
                 .reads(ListRulesRequest.class, RuleApi::list);

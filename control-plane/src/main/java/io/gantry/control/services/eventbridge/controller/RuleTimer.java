@@ -12,7 +12,6 @@ import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.core.InvocationQueue;
 import io.gantry.control.services.eventbridge.core.RuleRow;
 import io.gantry.control.services.eventbridge.pattern.EventJson;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,24 +25,8 @@ public final class RuleTimer {
     private RuleTimer() {}
 
     public static Controller controller(NodeContext node) {
-        return new RegionLoop(
-                node,
-                new RegionLoop.Job(
-                        node.loops().leader(),
-                        Duration.ofSeconds(1),
-                        state -> !EventBridgeState.SCHEDULED_RULES.isEmpty(state),
-                        false,
-                        () -> RuleTimer::run));
-    }
-
-    private static CompletableFuture<?> run(RegionLoop.Scope scope) {
-        long now = scope.node().clock().nowMillis();
-        return CompletableFuture.allOf(
-                EventBridgeState.SCHEDULED_RULES
-                        .due(scope.state(), now)
-                        .limit(MAX_RULES_PER_STEP)
-                        .map(row -> fire(scope, row, now))
-                        .toArray(CompletableFuture<?>[]::new));
+        return DueLoop.create(
+                node, EventBridgeState.SCHEDULED_RULES, MAX_RULES_PER_STEP, RuleTimer::fire);
     }
 
     private static CompletableFuture<?> fire(

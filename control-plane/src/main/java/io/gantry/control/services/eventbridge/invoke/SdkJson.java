@@ -18,11 +18,6 @@ public final class SdkJson {
         return EventJson.parseObject(new String(JsonForm.of(model), StandardCharsets.UTF_8));
     }
 
-    /** Another model with the members that both have. */
-    public static <T extends SdkPojo> T copy(SdkPojo model, Class<T> type) {
-        return read(of(model), type);
-    }
-
     /** Ignores unknown members; throws {@link IllegalArgumentException} for a wrong type. */
     public static <T extends SdkPojo> T read(JsonNode json, Class<T> type) {
         Shape.Structure shape = Shape.Structure.of(type);

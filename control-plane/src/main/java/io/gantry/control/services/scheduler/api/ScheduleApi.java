@@ -5,6 +5,7 @@ import static io.gantry.control.services.scheduler.core.SchedulerState.GROUPS;
 import static io.gantry.control.services.scheduler.core.SchedulerState.SCHEDULES;
 
 import io.gantry.control.aws.Launchers;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
@@ -13,7 +14,6 @@ import io.gantry.control.aws.schedule.Schedule;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.eventbridge.api.EventRequests;
 import io.gantry.control.services.eventbridge.core.Invocation;
-import io.gantry.control.services.eventbridge.invoke.SdkJson;
 import io.gantry.control.services.eventbridge.invoke.TargetKind;
 import io.gantry.control.services.eventbridge.invoke.TargetValidator;
 import io.gantry.control.services.eventbridge.pattern.EventJson;
@@ -138,7 +138,7 @@ public record ScheduleApi(TargetValidator validator) {
     }
 
     private GetScheduleResponse spec(RequestContext context, SdkPojo request, Instant created) {
-        GetScheduleResponse given = SdkJson.copy(request, GetScheduleResponse.class);
+        GetScheduleResponse given = ModelCopy.into(GetScheduleResponse.builder(), request).build();
         RetryPolicy retry =
                 Objects.requireNonNullElse(
                         given.target().retryPolicy(), RetryPolicy.builder().build());
@@ -241,7 +241,12 @@ public record ScheduleApi(TargetValidator validator) {
         return ListSchedulesResponse.builder()
                 .schedules(
                         page.rows().stream()
-                                .map(row -> SdkJson.copy(row.model().spec(), ScheduleSummary.class))
+                                .map(
+                                        row ->
+                                                ModelCopy.into(
+                                                                ScheduleSummary.builder(),
+                                                                row.model().spec())
+                                                        .build())
                                 .toList())
                 .nextToken(page.nextToken())
                 .build();

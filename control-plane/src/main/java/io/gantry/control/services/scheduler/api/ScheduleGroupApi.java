@@ -4,11 +4,11 @@ import static io.gantry.control.services.scheduler.core.SchedulerState.DEFAULT_G
 import static io.gantry.control.services.scheduler.core.SchedulerState.GROUPS;
 
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.eventbridge.api.EventRequests;
-import io.gantry.control.services.eventbridge.invoke.SdkJson;
 import io.gantry.control.services.scheduler.core.SchedulerState;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,9 +53,10 @@ public final class ScheduleGroupApi {
                 .reads(
                         GetScheduleGroupRequest.class,
                         (context, request) ->
-                                SdkJson.copy(
-                                        get(context, request.name()).model(),
-                                        GetScheduleGroupResponse.class))
+                                ModelCopy.into(
+                                                GetScheduleGroupResponse.builder(),
+                                                get(context, request.name()).model())
+                                        .build())
                 .reads(ListScheduleGroupsRequest.class, ScheduleGroupApi::list)
                 .writes(
                         TagResourceRequest.class,

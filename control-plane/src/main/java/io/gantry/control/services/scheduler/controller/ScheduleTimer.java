@@ -6,12 +6,12 @@ import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.eventbridge.controller.DueLoop;
 import io.gantry.control.services.eventbridge.controller.InvocationMetrics;
 import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.eventbridge.core.InvocationQueue;
 import io.gantry.control.services.scheduler.core.ScheduleRow;
 import io.gantry.control.services.scheduler.core.SchedulerState;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,24 +27,8 @@ public final class ScheduleTimer {
     private ScheduleTimer() {}
 
     public static Controller controller(NodeContext node) {
-        return new RegionLoop(
-                node,
-                new RegionLoop.Job(
-                        node.loops().leader(),
-                        Duration.ofSeconds(1),
-                        state -> !SchedulerState.DUE.isEmpty(state),
-                        false,
-                        () -> ScheduleTimer::run));
-    }
-
-    private static CompletableFuture<?> run(RegionLoop.Scope scope) {
-        long now = scope.node().clock().nowMillis();
-        return CompletableFuture.allOf(
-                SchedulerState.DUE
-                        .due(scope.state(), now)
-                        .limit(MAX_SCHEDULES_PER_STEP)
-                        .map(row -> fire(scope, row, now))
-                        .toArray(CompletableFuture<?>[]::new));
+        return DueLoop.create(
+                node, SchedulerState.DUE, MAX_SCHEDULES_PER_STEP, ScheduleTimer::fire);
     }
 
     private static CompletableFuture<?> fire(
