@@ -119,7 +119,7 @@ public final class TestNode {
                 new EcsModule.Settings(
                         new FixedEndpoints(),
                         (_, _) -> new CompletableFuture<>(),
-                        new HookTargets(Map.of()),
+                        new HookTargets(Map.of("notify", URI.create("https://hooks.test/notify"))),
                         false,
                         machines);
         logic =

@@ -7,6 +7,7 @@ import io.gantry.control.aws.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.codedeploy.api.DeployApi;
 import io.gantry.control.services.codedeploy.api.DeployPermissions;
+import io.gantry.control.services.codedeploy.controller.DeploymentEvents;
 import io.gantry.control.services.codedeploy.controller.HookInvoker;
 import io.gantry.control.services.ecs.EcsModule;
 import java.util.List;
@@ -26,6 +27,7 @@ public record CodeDeployModule(NodeContext node, EcsModule ecs) implements Servi
     @Override
     public List<Controller> controllers() {
         return List.of(
+                new DeploymentEvents(node.replica(), node.loops().leader(), node.calls().events()),
                 new HookInvoker(
                         node.replica(),
                         node.commands(),

@@ -1,0 +1,83 @@
+package io.gantry.control.services.eventbridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
+import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
+import software.amazon.awssdk.services.eventbridge.model.Target;
+import software.amazon.awssdk.services.sns.SnsClient;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Rules that connect EventBridge to SNS, functions and alarms. */
+final class NotificationTargetsTest extends EventsFixture {
+    private static final String FUNCTION = PREFIX.formatted("lambda") + "function:notify";
+
+    private void rule(String pattern, String target) {
+        events.putRule(r -> r.name("r").eventPattern(json(pattern)));
+        events.putTargets(r -> r.rule("r").targets(Target.builder().id("t").arn(target).build()));
+    }
+
+    private void putOrder() {
+        var entry =
+                PutEventsRequestEntry.builder()
+                        .source("shop")
+                        .detailType("order")
+                        .detail(json("{'id':7}"))
+                        .build();
+        events.putEvents(r -> r.entries(entry));
+    }
+
+    /** Waits for the only post to an address, and returns its body. */
+    private JsonNode received(String address) {
+        pass(5);
+        assertThat(posts).singleElement().returns(URI.create(address), Post::uri);
+        return JsonMapper.shared().readTree(posts.removeFirst().body());
+    }
+
+    @Test
+    void aRulePublishesToATopic() {
+        SnsClient sns = node.client(SnsClient.builder());
+        String topic = sns.createTopic(r -> r.name("orders")).topicArn();
+        String hook = "https://hooks.test/topic";
+        sns.subscribe(r -> r.topicArn(topic).protocol("https").endpoint(hook));
+        String token = received(hook).path("Token").asString();
+        sns.confirmSubscription(r -> r.topicArn(topic).token(token));
+        rule("{'source':['shop']}", topic);
+        putOrder();
+        JsonNode message = JsonMapper.shared().readTree(received(hook).path("Message").asString());
+        assertThat(message.at("/detail/id").asInt()).isEqualTo(7);
+    }
+
+    @Test
+    void aFunctionIsCalledAtItsConfiguredAddress() {
+        rule("{'source':['shop']}", FUNCTION);
+        putOrder();
+        assertThat(received("https://hooks.test/notify").at("/detail/id").asInt()).isEqualTo(7);
+    }
+
+    @Test
+    void anAlarmsStateChangeReachesARule() {
+        rule("{'source':['aws.cloudwatch'],'detail':{'state':{'value':['ALARM']}}}", FUNCTION);
+        CloudWatchClient watch = node.client(CloudWatchClient.builder());
+        watch.putMetricAlarm(
+                r ->
+                        r.alarmName("queue")
+                                .namespace("Shop")
+                                .metricName("Depth")
+                                .statistic("Maximum")
+                                .period(60)
+                                .evaluationPeriods(1)
+                                .threshold(5.0)
+                                .comparisonOperator("GreaterThanThreshold")
+                                .treatMissingData("ignore"));
+        watch.setAlarmState(r -> r.alarmName("queue").stateValue("ALARM").stateReason("test"));
+        JsonNode event = received("https://hooks.test/notify");
+        assertThat(event.path("detail-type").asString()).isEqualTo("CloudWatch Alarm State Change");
+        assertThat(event.at("/detail/alarmName").asString()).isEqualTo("queue");
+        assertThat(event.at("/detail/previousState/value").asString())
+                .isEqualTo("INSUFFICIENT_DATA");
+    }
+}
