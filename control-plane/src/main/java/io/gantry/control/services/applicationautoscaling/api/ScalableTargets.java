@@ -6,6 +6,7 @@ import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.applicationautoscaling.core.ScalingCommands;
+import io.gantry.control.services.applicationautoscaling.core.ScalingModels;
 import io.gantry.control.services.applicationautoscaling.core.ScalingState;
 import io.gantry.control.services.applicationautoscaling.core.TargetRow;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
@@ -33,8 +34,6 @@ import software.amazon.awssdk.services.applicationautoscaling.model.UntagResourc
 
 /** The operations on scalable targets, their tags and their activities. */
 public final class ScalableTargets {
-    private static final String SERVICE_LINKED_ROLE =
-            ":role/aws-service-role/ecs.application-autoscaling.amazonaws.com/AWSServiceRoleForApplicationAutoScaling_ECSService";
 
     private ScalableTargets() {}
 
@@ -130,21 +129,11 @@ public final class ScalableTargets {
         ScalingRequests.require(
                 request.minCapacity() != null && request.maxCapacity() != null,
                 "MinCapacity and MaxCapacity are required to register a new scalable target.");
-        String name =
-                "scalable-target/0ec5" + context.node().ids().uuid().toString().replace("-", "");
-        return ScalableTarget.builder()
-                .serviceNamespace(request.serviceNamespace())
-                .resourceId(request.resourceId())
-                .scalableDimension(request.scalableDimension())
-                .scalableTargetARN(context.arn("application-autoscaling", name))
-                .roleARN("arn:aws:iam::" + context.region().account() + SERVICE_LINKED_ROLE)
-                .creationTime(ScalingRequests.now(context))
-                .suspendedState(
-                        s ->
-                                s.dynamicScalingInSuspended(false)
-                                        .dynamicScalingOutSuspended(false)
-                                        .scheduledScalingSuspended(false))
-                .build();
+        return ScalingModels.target(
+                context.region(),
+                request.resourceId(),
+                context.node().ids().uuid(),
+                ScalingRequests.now(context));
     }
 
     private static DescribeScalableTargetsResponse describe(

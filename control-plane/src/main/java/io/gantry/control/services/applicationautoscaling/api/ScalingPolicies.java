@@ -3,6 +3,7 @@ package io.gantry.control.services.applicationautoscaling.api;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.services.applicationautoscaling.controller.MetricReader;
+import io.gantry.control.services.applicationautoscaling.core.ScalingModels;
 import io.gantry.control.services.applicationautoscaling.core.ScalingState;
 import io.gantry.control.services.applicationautoscaling.core.TargetRow;
 import io.gantry.control.services.cloudwatch.alarm.core.Alarms;
@@ -13,7 +14,6 @@ import software.amazon.awssdk.services.applicationautoscaling.model.DeleteScalin
 import software.amazon.awssdk.services.applicationautoscaling.model.DeleteScalingPolicyResponse;
 import software.amazon.awssdk.services.applicationautoscaling.model.DescribeScalingPoliciesRequest;
 import software.amazon.awssdk.services.applicationautoscaling.model.DescribeScalingPoliciesResponse;
-import software.amazon.awssdk.services.applicationautoscaling.model.PolicyType;
 import software.amazon.awssdk.services.applicationautoscaling.model.PutScalingPolicyRequest;
 import software.amazon.awssdk.services.applicationautoscaling.model.PutScalingPolicyResponse;
 import software.amazon.awssdk.services.applicationautoscaling.model.ScalingPolicy;
@@ -64,21 +64,12 @@ public final class ScalingPolicies {
     }
 
     private static ScalingPolicy create(RequestContext context, PutScalingPolicyRequest request) {
-        String name =
-                "scalingPolicy:%s:resource/ecs/%s:policyName/%s"
-                        .formatted(
-                                context.node().ids().uuid(),
-                                request.resourceId(),
-                                request.policyName());
-        return ScalingPolicy.builder()
-                .policyARN(context.arn("autoscaling", name))
-                .policyName(request.policyName())
-                .policyType(PolicyType.STEP_SCALING)
-                .serviceNamespace(request.serviceNamespace())
-                .resourceId(request.resourceId())
-                .scalableDimension(request.scalableDimension())
-                .creationTime(ScalingRequests.now(context))
-                .build();
+        return ScalingModels.policy(
+                context.region(),
+                request.resourceId(),
+                request.policyName(),
+                context.node().ids().uuid(),
+                ScalingRequests.now(context));
     }
 
     /** A request without a configuration keeps the stored one. */

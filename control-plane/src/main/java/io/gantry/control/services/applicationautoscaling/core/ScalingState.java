@@ -49,6 +49,7 @@ public final class ScalingState {
     public static void declare(Schema.Builder schema) {
         List.of(TARGETS, POLICIES, ACTIONS, ACTIVITIES).forEach(type -> type.declare(schema));
         ScalingCommands.declare(schema);
+        schema.onCommit(ExpressTargets::onCommit);
     }
 
     /** The id of a target's policy, scheduled action or activity. */

@@ -216,12 +216,8 @@ class ExpressServicesTest {
     }
 
     @Test
-    void whatNeedsALoadBalancerOrMoreIsRefusedByName() {
+    void aHealthCheckPathWithoutALoadBalancerIsRejected() {
         unsupported("healthCheckPath", r -> r.healthCheckPath("/ping"));
-        unsupported("scalingTarget.maxTaskCount", r -> r.scalingTarget(s -> s.maxTaskCount(5)));
-        unsupported(
-                "scalingTarget.autoScalingTargetValue",
-                r -> r.scalingTarget(s -> s.autoScalingTargetValue(60)));
         assertThat(ecs.listServices(r -> r.cluster("demo")).serviceArns()).isEmpty();
     }
 

@@ -92,7 +92,8 @@ final class MemberTable {
     /** The table as it is in the documentation. */
     String text() {
         var text = new StringBuilder(HEAD);
-        text.append("\nThe operations on gateways, which are distinct from Express services, are not served: ")
+        text.append(
+                        "\nThe operations on gateways, which are distinct from Express services, are not served: ")
                 .append(String.join(", ", notServed()))
                 .append(". Their answer is the error `UnknownOperationException`.\n");
         found.forEach(

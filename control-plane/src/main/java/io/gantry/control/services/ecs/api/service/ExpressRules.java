@@ -6,13 +6,11 @@ import io.gantry.control.services.ecs.api.common.Roles;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceRequest;
 import software.amazon.awssdk.services.ecs.model.EcsException;
-import software.amazon.awssdk.services.ecs.model.ExpressGatewayScalingTarget;
 import software.amazon.awssdk.services.ecs.model.UnsupportedFeatureException;
 import software.amazon.awssdk.services.ecs.model.UpdateExpressGatewayServiceRequest;
 
-/** What may be asked of an Express service. Scaling by load is rejected by name. */
+/** What may be asked of an Express service. */
 final class ExpressRules {
-    private static final int USUAL_TASKS = 1;
 
     private ExpressRules() {}
 
@@ -66,26 +64,6 @@ final class ExpressRules {
             throw ApiErrors.invalid(
                     "healthCheckPath must begin with '/' and have up to 1024 printable ASCII characters without spaces.");
         }
-    }
-
-    /** How many tasks there are to be; null if the request does not say. */
-    static @Nullable Integer tasks(@Nullable ExpressGatewayScalingTarget target) {
-        if (target == null) {
-            return null;
-        }
-        String reason = "services do not scale by themselves yet";
-        if (target.autoScalingMetric() != null) {
-            throw unsupported("scalingTarget.autoScalingMetric", reason);
-        }
-        if (target.autoScalingTargetValue() != null) {
-            throw unsupported("scalingTarget.autoScalingTargetValue", reason);
-        }
-        Integer least = target.minTaskCount();
-        Integer most = target.maxTaskCount();
-        if (most != null && !most.equals(least == null ? USUAL_TASKS : least)) {
-            throw unsupported("scalingTarget.maxTaskCount", reason);
-        }
-        return least == null ? most : least;
     }
 
     static EcsException unsupported(String member, String reason) {

@@ -65,7 +65,6 @@ public final class ExpressServices {
     }
 
     private CreateExpressGatewayServiceResponse make(CreateExpressGatewayServiceRequest request) {
-        Integer tasks = ExpressRules.tasks(request.scalingTarget());
         ClusterState state = quorum.fresh();
         String cluster = new Refs(EcsArns.of(state)).cluster(state, request.cluster()).name();
         String name = request.serviceName() == null ? name() : request.serviceName();
@@ -82,7 +81,6 @@ public final class ExpressServices {
                         .taskDefinition(definition)
                         .launchType(LaunchType.FARGATE)
                         .networkConfiguration(network)
-                        .desiredCount(Objects.requireNonNullElse(tasks, 1))
                         .tags(request.tags());
         ExpressBalancer balancer = putBalancer(key, definition, network, request.healthCheckPath());
         if (balancer != null) {
@@ -90,17 +88,27 @@ public final class ExpressServices {
                     .networkConfiguration(balancer.network())
                     .healthCheckGracePeriodSeconds(ExpressBalancer.GRACE_SECONDS);
         }
+        var scaling =
+                ExpressScalingPlan.of(
+                        state.state(), key, 1, balancer != null, request.scalingTarget());
         new Services(context, quorum)
                 .create(
-                        create.build(),
+                        create.desiredCount(scaling.desiredCount()).build(),
                         spec ->
                                 spec.toBuilder()
                                         .resourceManagementType(ResourceManagementType.ECS)
                                         .roleArn(request.infrastructureRoleArn())
                                         .build());
+        commit(scaling);
         return CreateExpressGatewayServiceResponse.builder()
                 .service(view().of(service(key), true))
                 .build();
+    }
+
+    private void commit(ExpressScalingPlan scaling) {
+        if (scaling.command() != null) {
+            quorum.part("scaling").accept(scaling.command());
+        }
     }
 
     /** The same for each attempt of a call that a client repeats. */
@@ -185,7 +193,6 @@ public final class ExpressServices {
     }
 
     private UpdateExpressGatewayServiceResponse change(UpdateExpressGatewayServiceRequest request) {
-        Integer tasks = ExpressRules.tasks(request.scalingTarget());
         ClusterState state = quorum.fresh();
         ServiceKey key = key(state, request.serviceArn());
         Service service = express(state, key);
@@ -208,8 +215,7 @@ public final class ExpressServices {
                         .cluster(key.cluster())
                         .service(key.name())
                         .taskDefinition(definition)
-                        .networkConfiguration(network)
-                        .desiredCount(tasks);
+                        .networkConfiguration(network);
         if (definition != null
                 || network != null
                 || !Members.isNothing(request.healthCheckPath())) {
@@ -227,7 +233,20 @@ public final class ExpressServices {
                 }
             }
         }
+        boolean balanced =
+                !service.spec().loadBalancers().isEmpty() || update.build().hasLoadBalancers();
+        var scaling =
+                ExpressScalingPlan.of(
+                        state.state(),
+                        key,
+                        service.desiredCount(),
+                        balanced,
+                        request.scalingTarget());
+        if (scaling.desiredCount() != service.desiredCount()) {
+            update.desiredCount(scaling.desiredCount());
+        }
         new Services(context, quorum).update(update.build());
+        commit(scaling);
         return UpdateExpressGatewayServiceResponse.builder()
                 .service(view().updated(service(key)))
                 .build();

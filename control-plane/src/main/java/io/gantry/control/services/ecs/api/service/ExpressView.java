@@ -5,12 +5,14 @@ import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.ExpressIngress;
+import io.gantry.control.services.ecs.core.state.ExpressScaling;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ECSExpressGatewayService;
+import software.amazon.awssdk.services.ecs.model.ExpressGatewayScalingTarget;
 import software.amazon.awssdk.services.ecs.model.ExpressGatewayServiceConfiguration;
 import software.amazon.awssdk.services.ecs.model.ExpressGatewayServiceStatus;
 import software.amazon.awssdk.services.ecs.model.NetworkConfiguration;
@@ -81,6 +83,16 @@ final class ExpressView {
                         .orElse(service.createdAtMillis()));
     }
 
+    private ExpressGatewayScalingTarget scalingTarget(Service service) {
+        var row = ExpressScaling.find(state.state(), service.key());
+        return row != null
+                ? ExpressScaling.withDefaults(row.model())
+                : ExpressGatewayScalingTarget.builder()
+                        .minTaskCount(service.desiredCount())
+                        .maxTaskCount(service.desiredCount())
+                        .build();
+    }
+
     private ExpressGatewayServiceConfiguration configuration(
             Service service, Deployment deployment) {
         var ingress = new ExpressIngress(state.state(), service.key());
@@ -92,10 +104,7 @@ final class ExpressView {
                         .serviceRevisionArn(
                                 names.serviceRevision(service.key(), deployment.number()))
                         .taskDefinitionArn(names.taskDefinition(deployment.taskDefinition()))
-                        .scalingTarget(
-                                s ->
-                                        s.minTaskCount(service.desiredCount())
-                                                .maxTaskCount(service.desiredCount()))
+                        .scalingTarget(scalingTarget(service))
                         .networkConfiguration(
                                 ExpressNetwork.describe(network, ingress.taskSecurityGroup()))
                         .healthCheckPath(

@@ -16,6 +16,7 @@ import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.EcsTables;
+import io.gantry.control.services.ecs.core.state.ExpressScaling;
 import io.gantry.control.services.ecs.core.state.ServiceLauncher;
 import io.gantry.control.services.ecs.core.state.Worker;
 
@@ -35,6 +36,7 @@ public final class EcsState {
                         ExpressIngressEdits::put);
         WorkerKeyEdits.declare(schema);
         AlarmEdits.declare(schema);
+        ExpressScaling.TARGETS.declare(schema);
         schema.reply("registered", EcsReply.Registered.class)
                 .reply("worker", EcsReply.WorkerRegistered.class)
                 .reply("conflict", EcsReply.Conflict.class)

@@ -13,6 +13,7 @@ import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
+import io.gantry.control.services.ecs.core.state.ExpressScaling;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Service.Goal;
 import io.gantry.control.services.ecs.core.state.Service.LifeStatus;
@@ -364,6 +365,7 @@ final class ServiceEdits {
             if (edit.tx.level() >= 2
                     && service.spec().resourceManagementType() == ResourceManagementType.ECS) {
                 ExpressIngressEdits.delete(edit.tx, key);
+                ExpressScaling.TARGETS.delete(edit.tx, key.toString());
             }
         }
         edit.serviceRows().put(key, settled);
