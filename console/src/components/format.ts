@@ -14,3 +14,8 @@ export function duration(seconds: number): string {
     if (seconds < 3_600) return `${Math.round(seconds / 60)} min`;
     return seconds < 172_800 ? `${Math.round(seconds / 3_600)} h` : `${Math.round(seconds / 86_400)} d`;
 }
+
+/** Shortens the ids of tasks and container instances in a text. Their beginnings are times, and alike. */
+export function shortIds(text = ""): string {
+    return text.replace(/\b[0-9a-f]{24}([0-9a-f]{8})\b/g, "…$1");
+}

@@ -5,7 +5,7 @@ import { RegisterDefinition } from "../../actions";
 import { allPages, call } from "../../api/calls";
 import { useCall } from "../../api/queries";
 import { DataTable } from "../../components/DataTable";
-import { path } from "../../components/format";
+import { path, shortName } from "../../components/format";
 import { Failure, Loaded } from "../../components/Loaded";
 import { Facts, Page, Section } from "../../components/Page";
 import { Status, Time } from "../../components/Status";
@@ -59,8 +59,8 @@ export default function Definition() {
                                     "CPU units": it.cpu,
                                     "Memory (MiB)": it.memory,
                                     "Runs on": it.compatibilities?.join(", "),
-                                    "Task role": it.taskRoleArn,
-                                    "Execution role": it.executionRoleArn,
+                                    "Task role": it.taskRoleArn && shortName(it.taskRoleArn),
+                                    "Execution role": it.executionRoleArn && shortName(it.executionRoleArn),
                                     Registered: <Time at={it.registeredAt} />,
                                 }}
                             />

@@ -2,10 +2,11 @@ import { Button } from "@mantine/core";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useLayoutEffect, useRef, useState, type ReactNode } from "react";
 import { Empty } from "../../components/DataTable";
-import { hue } from "../../components/hue";
 import type { LogLine } from "./lines";
 
 const LINE_HEIGHT = 20;
+/** The golden angle keeps the colours of consecutive sources apart. */
+const HUE_STEP = 137.5;
 const TIME = new Intl.DateTimeFormat(undefined, {
     month: "short",
     day: "2-digit",
@@ -27,6 +28,11 @@ interface Props {
 export function LogView({ lines, height, live, empty }: Props) {
     const box = useRef<HTMLDivElement>(null);
     const [atEnd, setAtEnd] = useState(true);
+    const { current: hues } = useRef(new Map<string, number>());
+    const hue = (source: string) => {
+        if (!hues.has(source)) hues.set(source, 220 + hues.size * HUE_STEP);
+        return hues.get(source);
+    };
     const rows = useVirtualizer({
         count: lines.length,
         getScrollElement: () => box.current,

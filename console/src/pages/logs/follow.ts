@@ -4,8 +4,8 @@ import type { Wire } from "../../api/models";
 import { queries } from "../../api/queries";
 import { followOutput } from "../../api/streams";
 import { ApiError } from "../../api/transport";
-import { shortName } from "../../components/format";
-import { linesOf, poll, shortStream, type LogLine } from "./lines";
+import { shortIds, shortName } from "../../components/format";
+import { linesOf, poll, type LogLine } from "./lines";
 
 const TAIL_EVENTS = 100;
 
@@ -38,7 +38,7 @@ export async function follow(
     onLines: (lines: LogLine[]) => void,
     signal: AbortSignal,
 ): Promise<void> {
-    const source = `${shortStream(shortName(task.taskArn))}/${container}`;
+    const source = `${shortIds(shortName(task.taskArn))}/${container}`;
     const stream = await logStreamOf(task, container);
     if (!stream) return followOutput(task, container, (text, millis) => onLines([{ millis, source, text }]), signal);
     let nextToken: string | undefined;

@@ -38,6 +38,3 @@ export async function poll(signal: AbortSignal, read: () => Promise<boolean>): P
         if (!more) await new Promise((resume) => setTimeout(resume, POLL_MILLIS));
     }
 }
-
-/** Shortens the task ids in a stream's name. */
-export const shortStream = (name = "") => name.replace(/\b([0-9a-f]{4})[0-9a-f]{22}([0-9a-f]{6})\b/, "$1…$2");

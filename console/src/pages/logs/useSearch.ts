@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from "react";
 import { call } from "../../api/calls";
-import { linesOf, MAX_LINES, merge, poll, shortStream, type LogLine } from "./lines";
+import { shortIds } from "../../components/format";
+import { linesOf, MAX_LINES, merge, poll, type LogLine } from "./lines";
 
 const FIRST_PAGE = 1_000;
 /** A live search reads this much again, because events arrive late. */
@@ -44,7 +45,7 @@ export function useSearch(initial: Search) {
                 nextToken,
             });
             const fresh = events.filter((event) => !seen.has(event.eventId));
-            const more = fresh.flatMap((event) => linesOf(shortStream(event.logStreamName), event));
+            const more = fresh.flatMap((event) => linesOf(shortIds(event.logStreamName), event));
             setLines((before) => merge(before, more));
             count += more.length;
             nextToken = next;

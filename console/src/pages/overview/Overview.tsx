@@ -10,6 +10,7 @@ import { Loaded } from "../../components/Loaded";
 import { memory, Meter, vcpus } from "../../components/Meter";
 import { Page, Section, To } from "../../components/Page";
 import { Status } from "../../components/Status";
+import { concise } from "../services/messages";
 import { ServiceTable } from "../services/ServiceTable";
 import { needsAttention, serviceState } from "../services/state";
 import { useSummary, workerState, type WorkerSummary } from "./summary";
@@ -121,7 +122,7 @@ export default function Overview() {
             state: serviceState(service),
             name: `${service.cluster}/${service.name}`,
             href: path`/services/${service.cluster}/${service.name}`,
-            detail: service.failed > 0 ? `Failed tasks: ${service.failed}. ${service.event}` : service.event,
+            detail: concise(service.failure || service.event),
         })),
         ...(workers ?? [])
             .filter((worker) => !worker.connected)

@@ -15,6 +15,7 @@ import { TaskLogs } from "../logs/TaskLogs";
 import { TaskTable, useTasks } from "../tasks/TaskTable";
 import { Charts } from "./Charts";
 import { Deployments } from "./Deployments";
+import { concise } from "./messages";
 import { targetGroupsOf, useRouting, useTargets } from "./routing";
 import { Scaling } from "./Scaling";
 import { serviceState, summarize } from "./state";
@@ -31,6 +32,9 @@ function Address({ of }: { of: string }) {
 
 function Details({ service }: { service: Wire<Service> }) {
     const { data: routing, error } = useRouting(service);
+    const taskDefinition = summarize(service).definition;
+    const containers = useCall("ecs", "describeTaskDefinition", taskDefinition ? { taskDefinition } : undefined).data
+        ?.taskDefinition?.containerDefinitions;
     const providers = service.capacityProviderStrategy?.map((each) => each.capacityProvider).join(", ");
     const controller = service.deploymentController?.type ?? "ECS";
     const strategy = controller === "ECS" ? (service.deploymentConfiguration?.strategy ?? "ROLLING") : controller;
@@ -42,7 +46,8 @@ function Details({ service }: { service: Wire<Service> }) {
                     URL: routing?.addresses.length
                         ? routing.addresses.map((each) => <Address key={each} of={each} />)
                         : none,
-                    "Task definition": <DefinitionLink to={summarize(service).definition} />,
+                    "Task definition": <DefinitionLink to={taskDefinition} />,
+                    Image: containers?.map((each) => <div key={each.name}>{each.image}</div>),
                     "Load balancer": routing?.balancers.length
                         ? routing.balancers.map(({ LoadBalancerName: name }) => (
                               <div key={name}>
@@ -50,8 +55,7 @@ function Details({ service }: { service: Wire<Service> }) {
                               </div>
                           ))
                         : undefined,
-                    Capacity: providers || service.launchType,
-                    Deployment: strategy.replace("_", " ").toLowerCase(),
+                    "Capacity and strategy": [providers || service.launchType, strategy].filter(Boolean).join(", "),
                     Created: <Time at={service.createdAt} />,
                 }}
             />
@@ -67,7 +71,7 @@ function Events({ events = [] }: { events: Wire<Service>["events"] }) {
                 {events.map((event) => (
                     <Text key={event.id} size="sm" className="event break">
                         <Time at={event.createdAt} />
-                        {event.message}
+                        <span title={event.message}>{concise(event.message)}</span>
                     </Text>
                 ))}
                 {events.length === 0 && <Empty>Nothing has happened yet.</Empty>}

@@ -12,7 +12,7 @@ export function TaskProgress({ running = 0, pending = 0, desired = 0 }) {
     const share = (count: number) => (100 * count) / Math.max(desired, running + pending, 1);
     return (
         <Group gap="xs" wrap="nowrap">
-            <Progress.Root w={96} flex="none">
+            <Progress.Root w={96} flex="none" visibleFrom="sm">
                 <Progress.Section value={share(running)} color="teal.7" aria-label="Running" />
                 <Progress.Section value={share(pending)} color="blue.5" animated aria-label="Pending" />
             </Progress.Root>

@@ -4,6 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Info, TriangleAlert } from "lucide-react";
 import { operate } from "../../api/calls";
 import type { Wire } from "../../api/models";
+import { concise } from "./messages";
 import { needsAttention, summarize } from "./state";
 
 const MAX_REASONS = 5;
@@ -15,19 +16,23 @@ interface Explanation {
     workers?: { rank: number; against: string[] }[];
 }
 
-/** Why no worker can take the next task, most frequent reason first; nothing if one can. */
+/** Why no worker can take the next task, with one example of each kind of reason; nothing if one can. */
 function placement({ workers }: Explanation): string[] {
     if (!workers || workers.some((worker) => worker.rank > 0)) return [];
-    if (workers.length === 0) return ["The next task fits nowhere: no worker serves this cluster."];
-    const counts = new Map<string, number>();
-    for (const reason of workers.flatMap((worker) => worker.against)) counts.set(reason, (counts.get(reason) ?? 0) + 1);
-    return [...counts]
-        .sort((a, b) => b[1] - a[1])
+    if (workers.length === 0) return ["The next task fits on no worker: none serves this cluster."];
+    const kinds = new Map<string, string[]>();
+    for (const reason of workers.flatMap((worker) => worker.against)) {
+        const kind = reason.replace(/\d+/g, "");
+        kinds
+            .set(kind, kinds.get(kind) ?? [])
+            .get(kind)
+            ?.push(reason);
+    }
+    const reasons = [...kinds.values()]
+        .sort((a, b) => b.length - a.length)
         .slice(0, MAX_REASONS)
-        .map(([reason, count]) => {
-            const subject = count === 1 ? "1 worker" : `each of ${count} workers`;
-            return `The next task fits nowhere: ${subject} ${reason}.`;
-        });
+        .map(({ 0: example, length }) => `One ${example}${length > 1 ? `; likewise ${length - 1} more` : ""}.`);
+    return [["The next task fits on no worker.", ...reasons].join(" ")];
 }
 
 /** The explanation of `gantry why`, or the latest event if there is none. */
@@ -53,7 +58,7 @@ export function Why({ service }: { service: Wire<Service> }) {
         >
             <List size="sm" spacing={4}>
                 {(causes.length > 0 ? causes : [summary.event]).map((cause) => (
-                    <List.Item key={cause}>{cause}</List.Item>
+                    <List.Item key={cause}>{concise(cause)}</List.Item>
                 ))}
             </List>
             {error && (

@@ -37,7 +37,7 @@ export function chartsOf(ClusterName: string, ServiceName: string, pairs: Routin
         title,
         unit: "%",
         lines: [
-            { label: "Average", color: "#5c7cfa", stat: "Average", metrics: ecs(name) },
+            { label: "Avg", color: "#5c7cfa", stat: "Average", metrics: ecs(name) },
             { label: "Max", color: "#909aa5", stat: "Maximum", metrics: ecs(name) },
         ],
     });

@@ -15,6 +15,8 @@ export interface ServiceSummary {
     failed: number;
     /** The latest event's message. */
     event: string;
+    /** Why the latest failed task stopped; only the operator call gives it. */
+    failure?: string;
 }
 
 export function summarize(service: Wire<Service>): ServiceSummary {

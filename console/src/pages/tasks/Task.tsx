@@ -31,7 +31,7 @@ function History({ task }: { task: Wire<Task> }) {
     const elapsed = (seconds: number) => (seconds < 10 ? `${seconds.toFixed(1)} s` : duration(seconds));
     return (
         <Section title="Timeline">
-            <Timeline active={steps.length} bulletSize={12} lineWidth={2}>
+            <Timeline active={steps.length - 1} bulletSize={12} lineWidth={2}>
                 {steps.map(({ label, at }, i) => (
                     <Timeline.Item key={label} mt={i > 0 ? "sm" : 0}>
                         <Text size="sm" lh={1}>

@@ -7,7 +7,7 @@ import { StopTask } from "../../actions";
 import { allPages, call } from "../../api/calls";
 import type { Wire } from "../../api/models";
 import { DataTable } from "../../components/DataTable";
-import { path, shortName } from "../../components/format";
+import { path, shortIds, shortName } from "../../components/format";
 import { Loaded } from "../../components/Loaded";
 import { Section, To } from "../../components/Page";
 import { Status, Time } from "../../components/Status";
@@ -81,12 +81,15 @@ export function TaskTable({ filter, targets, actions }: Props) {
     const columns: Record<string, (task: Wire<Task>) => ReactNode> = {
         Task: (task) => (
             <To href={path`/tasks/${filter.cluster}/${shortName(task.taskArn)}`}>
-                <span className="id">{shortName(task.taskArn)}</span>
+                <span className="id nowrap" title={task.taskArn}>
+                    {shortIds(shortName(task.taskArn))}
+                </span>
             </To>
         ),
         Status: (task) => <Status of={task.lastStatus} />,
         Revision: (task) => <DefinitionLink to={task.taskDefinitionArn} />,
     };
+    if (!filter.serviceName) columns.Group = (task) => task.group;
     if (stopped) {
         columns.Reason = (task) => (
             <Text size="sm" miw={240} className="break">

@@ -5,7 +5,6 @@ import { Link } from "wouter";
 import { DrainWorker } from "../../actions";
 import { Empty } from "../../components/DataTable";
 import { path } from "../../components/format";
-import { hue } from "../../components/hue";
 import { Loaded } from "../../components/Loaded";
 import { memory, Meter, vcpus } from "../../components/Meter";
 import { Page, Section } from "../../components/Page";
@@ -17,6 +16,9 @@ import { describeInstances, useSummary, workerState, type Summary, type WorkerSu
 const PAGE_SIZE = 6;
 const MAX_GROUPS = 12;
 const MAX_SQUARES = 20;
+
+/** A hue in degrees that is the same for equal names. */
+const hue = (name: string) => [...name].reduce((hash, letter) => ((hash + letter.charCodeAt(0)) * 137) % 359, 0);
 
 function TaskGroups({ worker, services }: { worker: WorkerSummary; services: Summary["services"] }) {
     const groups = Object.entries(worker.groups).sort((a, b) => b[1] - a[1] || a[0].localeCompare(b[0]));

@@ -15,8 +15,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One compact row for each of a region's {@code services} and {@code workers}. It reads no task,
- * and is a small fraction of the size of their descriptions.
+ * One compact row for each of a region's {@code services} and {@code workers}, a small fraction of
+ * the size of their descriptions.
  */
 public record Summary(Replica replica) implements OperatorCall {
     @Override
@@ -26,7 +26,7 @@ public record Summary(Replica replica) implements OperatorCall {
         ArrayNode services = summary.putArray("services");
         ArrayNode workers = summary.putArray("workers");
         for (String cluster : clusters(state)) {
-            services(state, cluster).forEach(each -> describe(each, services.addObject()));
+            services(state, cluster).forEach(each -> describe(state, each, services.addObject()));
             workers(state, cluster).forEach(each -> describe(each, workers.addObject()));
         }
         return summary;
@@ -45,9 +45,13 @@ public record Summary(Replica replica) implements OperatorCall {
         return state.workersOf(cluster).filter(each -> each.status() != Worker.Status.INACTIVE);
     }
 
-    private static void describe(Service service, ObjectNode row) {
+    private static void describe(ClusterState state, Service service, ObjectNode row) {
         List<Deployment> all = service.deployments();
         Deployment primary = service.external() ? service.primarySet() : service.primary();
+        int failed = primary == null ? 0 : primary.failed();
+        if (failed > 0 && !service.steady()) {
+            row.put("failure", WhyRollout.latestFailure(state, service));
+        }
         row.put("cluster", service.key().cluster())
                 .put("name", service.key().name())
                 .put("status", service.status().name())
@@ -56,7 +60,7 @@ public record Summary(Replica replica) implements OperatorCall {
                 .put("running", all.stream().mapToInt(Deployment::running).sum())
                 .put("pending", all.stream().mapToInt(Deployment::pending).sum())
                 .put("rollout", service.external() ? "" : service.primary().rollout().name())
-                .put("failed", primary == null ? 0 : primary.failed())
+                .put("failed", failed)
                 .put(
                         "event",
                         service.events().isEmpty() ? "" : service.events().getFirst().message());

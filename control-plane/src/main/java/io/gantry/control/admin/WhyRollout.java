@@ -51,6 +51,7 @@ final class WhyRollout {
                         Obstacles.all(state, lane)
                                 .forEach(each -> lines.add(service.message(each))));
         lines.addAll(targets(state, service));
+        lines.addAll(unhealthy(state, service));
         lines.addAll(failures(state, service));
         return lines;
     }
@@ -60,6 +61,30 @@ final class WhyRollout {
                 .flatMap(task -> Stream.ofNullable(targets(task)))
                 .limit(MAX_CAUSES)
                 .toList();
+    }
+
+    /** Running containers that fail their health checks. */
+    private static List<String> unhealthy(ClusterState state, Service service) {
+        return state.aliveOf(service.key())
+                .flatMap(
+                        task ->
+                                task.containers().stream()
+                                        .filter(each -> each.health() == Task.Health.UNHEALTHY)
+                                        .map(
+                                                each ->
+                                                        "Task %s fails the health check of container %s."
+                                                                .formatted(task.id(), each.name())))
+                .limit(MAX_CAUSES)
+                .toList();
+    }
+
+    /** Why the service's latest failed task stopped; empty if none is known. */
+    static String latestFailure(ClusterState state, Service service) {
+        return state.tasksOf(service.key())
+                .filter(task -> !task.alive() && cause(task) != null)
+                .max(Comparator.comparingLong(task -> task.times().stoppedAt()))
+                .map(WhyRollout::cause)
+                .orElse("");
     }
 
     /** Null unless the task has a target that is not healthy. */

@@ -9,6 +9,7 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.operator.OperatorRefused;
 import io.gantry.control.services.ecs.core.Lab;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
+import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
@@ -19,6 +20,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.TaskDefinition;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -77,6 +80,45 @@ class WhyTest {
         }
         assertThat(why("web").path("lines").toString())
                 .contains("5 tasks of deployment", "after 2 s", "main exited with code 1");
+    }
+
+    @Test
+    void aRunningContainerThatFailsItsHealthCheckIsACause() {
+        lab.worker(4096, 4096, Map.of());
+        var main =
+                ContainerDefinition.builder()
+                        .name("main")
+                        .image("app")
+                        .essential(true)
+                        .healthCheck(check -> check.command("CMD", "false"))
+                        .build();
+        lab.createService(
+                lab.definition(
+                        TaskDefinition.builder()
+                                .family("checked")
+                                .containerDefinitions(main)
+                                .build(),
+                        Lab.SMALL),
+                1,
+                100,
+                200);
+        lab.apply(Reconciler.next(lab.state(), lab.service(), lab.ids, lab.random));
+        var task = lab.state().aliveOf(Lab.WEB).findFirst().orElseThrow().id();
+        lab.report(
+                task,
+                Task.Status.RUNNING,
+                null,
+                new TaskCommand.ContainerSeen(
+                        "main",
+                        Task.Status.RUNNING,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        Task.Health.UNHEALTHY));
+        assertThat(why("web").path("causes").toString())
+                .contains("Task " + task + " fails the health check of container main.");
     }
 
     @Test
