@@ -5,7 +5,7 @@ import { assertAccessible, aws, openBrowser, signIn } from "./browser.js";
 test("a task's page shows its output as text, and runs a shell in it", async (t) => {
     const { page, problems } = await openBrowser(t);
     await signIn(page);
-    const entryPoint = ["sh", "-c", "echo '<b>ready</b>' $((6 * 7)); exec sleep 300"];
+    const entryPoint = ["sh", "-c", "echo '<b>ready</b>' $((6 * 7)); exec /bin/busybox sleep 300"];
     await aws(page, "ecs", "registerTaskDefinition", {
         family: "console-streams",
         containerDefinitions: [{ name: "main", image: "gantry-sample:latest", memory: 32, stopTimeout: 2, entryPoint }],

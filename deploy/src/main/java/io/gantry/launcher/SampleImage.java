@@ -38,6 +38,9 @@ final class SampleImage {
             CMD ["/bin/busybox", "sh", "/serve"]
             """;
 
+    /** The console's terminal starts {@code sh}. */
+    private static final String SHELL = "#!/bin/busybox sh\nexec /bin/busybox sh \"$@\"\n";
+
     private static final String SERVE =
             """
             b=/bin/busybox
@@ -95,6 +98,7 @@ final class SampleImage {
             add(tar, "root/serve", SERVE.getBytes(StandardCharsets.UTF_8));
             add(tar, "root/www/index.html", "starting\n".getBytes(StandardCharsets.UTF_8));
             add(tar, "root/bin/busybox", Files.readAllBytes(busybox));
+            add(tar, "root/bin/sh", SHELL.getBytes(StandardCharsets.UTF_8));
             for (Path library : libraries(busybox)) {
                 add(tar, "root" + library, Files.readAllBytes(library));
             }
