@@ -1,5 +1,9 @@
 package io.gantry.control.services.ecs.agent;
 
+import io.gantry.control.services.ecs.agent.ZoneBudget.Use;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Set;
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.dns.Zone;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -21,9 +25,14 @@ public final class ZoneUpdates {
     /** The services, other than Route 53 itself, that add records to hosted zones. */
     public static final List<RecordSource> SOURCES = List.of(new NamespaceRecords());
 
+    private static final Logger log = LoggerFactory.getLogger(ZoneUpdates.class);
+
     /** A VPC in which the worker has tasks. */
     record TaskVpc(AccountRegion region, String id, int vni) {}
 
+    private record Resolver(int vni, List<Use> privateZones, List<Use> publicZones) {}
+
+    private List<String> emptied = List.of();
     private State seenRoot = State.EMPTY;
     private List<TaskVpc> seenVpcs = List.of();
     private DnsConfig config = DnsConfig.NONE;
@@ -58,35 +67,67 @@ public final class ZoneUpdates {
                 owner ->
                         renderers.computeIfAbsent(
                                 owner, _ -> new ZoneRenderer(root, owner, SOURCES));
-        var indexes = new LinkedHashMap<Zone, Integer>();
-        var resolvers = new ArrayList<DnsConfig.VpcZones>();
+        var resolvers = new ArrayList<Resolver>();
         for (TaskVpc vpc : vpcs) {
-            ZoneRenderer zones = renderer.apply(vpc.region().account());
-            List<Integer> privateZones =
-                    add(
-                            indexes,
-                            zones.privateZones(new ZoneRow.Vpc(vpc.region().region(), vpc.id())));
-            List<Integer> publicZones = add(indexes, zones.publicZones());
-            if (!privateZones.isEmpty() || !publicZones.isEmpty()) {
-                resolvers.add(new DnsConfig.VpcZones(vpc.vni(), privateZones, publicZones));
-            }
+            String owner = vpc.region().account();
+            ZoneRenderer zones = renderer.apply(owner);
+            resolvers.add(
+                    new Resolver(
+                            vpc.vni(),
+                            uses(owner, zones.privateZones(new ZoneRow.Vpc(vpc.region().region(), vpc.id()))),
+                            uses(owner, zones.publicZones())));
         }
+        resolvers.removeIf(each -> each.privateZones().isEmpty() && each.publicZones().isEmpty());
         String listener = row.attributes().get(DnsConfig.LISTENER_ATTRIBUTE);
-        List<Integer> published =
+        List<Use> published =
                 listener == null
                         ? List.of()
-                        : add(
-                                indexes,
-                                renderer.apply(account)
-                                        .published(listener.replaceFirst(":.*", "")));
+                        : uses(account, renderer.apply(account).published(listener.replaceFirst(":.*", "")));
+        var all = new ArrayList<>(published);
+        for (Resolver resolver : resolvers) {
+            all.addAll(resolver.privateZones());
+            all.addAll(resolver.publicZones());
+        }
+        Set<Use> exceeding = ZoneBudget.exceeding(all, ZoneBudget.MAX_BYTES);
+        warn(row, exceeding);
         seenRoot = root;
         seenVpcs = vpcs;
-        config = new DnsConfig(List.copyOf(indexes.keySet()), resolvers, published);
+        config = assemble(resolvers, published, exceeding);
         return config;
     }
 
-    private static List<Integer> add(Map<Zone, Integer> indexes, List<Zone> zones) {
-        zones.forEach(zone -> indexes.putIfAbsent(zone, indexes.size()));
-        return zones.stream().map(indexes::get).toList();
+    private static List<Use> uses(String account, List<Zone> zones) {
+        return zones.stream().map(zone -> new Use(account, zone)).toList();
+    }
+
+    private void warn(Worker row, Set<Use> exceeding) {
+        List<String> names =
+                exceeding.stream().map(use -> use.account() + '/' + use.zone().name()).sorted().toList();
+        if (!names.isEmpty() && !names.equals(emptied)) {
+            log.atWarn()
+                    .addKeyValue("worker", row.id())
+                    .addKeyValue("zones", names)
+                    .log("zones exceed the worker's DNS budget and are served without records");
+        }
+        emptied = names;
+    }
+
+    /** A zone over the budget stays without records, so that its private names are not forwarded. */
+    private static DnsConfig assemble(List<Resolver> resolvers, List<Use> published, Set<Use> exceeding) {
+        var indexes = new LinkedHashMap<Zone, Integer>();
+        Function<Use, Integer> index =
+                use ->
+                        indexes.computeIfAbsent(
+                                exceeding.contains(use) ? new Zone(use.zone().name(), List.of()) : use.zone(),
+                                _ -> indexes.size());
+        List<DnsConfig.VpcZones> vpcs =
+                resolvers.stream()
+                        .map(each -> new DnsConfig.VpcZones(
+                                each.vni(),
+                                each.privateZones().stream().map(index).toList(),
+                                each.publicZones().stream().map(index).toList()))
+                        .toList();
+        List<Integer> authoritative = published.stream().map(index).toList();
+        return new DnsConfig(List.copyOf(indexes.keySet()), vpcs, authoritative);
     }
 }

@@ -25,7 +25,7 @@ public record ChangeRecords(String zoneId, List<Change> changes) implements Comm
     private static final int MAX_SETS_PER_ZONE = 10_000;
     private static final int MAX_SETS_PER_NAME_AND_TYPE = 100;
 
-    /** An account's zones must fit in one message to a worker. */
+    /** A fraction of what one worker's name servers hold. */
     private static final int MAX_MIB_PER_ACCOUNT = 2;
 
     /** The rejection of a batch, which lists its problems. */

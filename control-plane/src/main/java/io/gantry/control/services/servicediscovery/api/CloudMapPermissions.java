@@ -1,4 +1,4 @@
-package io.gantry.control.services.servicediscovery.api;
+package io.gantry.control.services.servicediscovery.api; import io.gantry.common.check.Check; import java.util.stream.Stream;
 
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.service;
@@ -71,17 +71,9 @@ public final class CloudMapPermissions {
                                                 request,
                                                 namespace(scope, ServiceApi.namespaceOf(request)),
                                                 TAG));
-        List.<Class<? extends SdkPojo>>of(
-                        CreateHttpNamespaceRequest.class,
-                        CreatePrivateDnsNamespaceRequest.class,
-                        CreatePublicDnsNamespaceRequest.class)
-                .forEach(
-                        type ->
-                                all.all(
-                                        type,
-                                        (scope, request) ->
-                                                RequestMembers.creating(
-                                                        request, scope.on("*"), TAG)));
+        all.all(CreateHttpNamespaceRequest.class, CloudMapPermissions::newNamespace)
+                .all(CreatePublicDnsNamespaceRequest.class, CloudMapPermissions::newZone)
+                .all(CreatePrivateDnsNamespaceRequest.class, CloudMapPermissions::newZone);
         List.<Class<? extends SdkPojo>>of(
                         GetNamespaceRequest.class,
                         DeleteNamespaceRequest.class,
@@ -127,6 +119,22 @@ public final class CloudMapPermissions {
                         ListTagsForResourceRequest.class)
                 .forEach(type -> all.one(type, CloudMapPermissions::tagging));
         return all;
+    }
+
+    private static List<Permission> newNamespace(Scope scope, SdkPojo request) {
+        return RequestMembers.creating(request, scope.on("*"), TAG);
+    }
+
+    /** A DNS namespace has a hosted zone, which can hide any domain from the account's tasks. */
+    private static List<Permission> newZone(Scope scope, SdkPojo request) {
+        Permission zone =
+                Permission.of("route53:CreateHostedZone", Permission.ANY_RESOURCE)
+                        .with(
+                                "route53:VPCs",
+                                request instanceof CreatePrivateDnsNamespaceRequest create
+                                        ? "VPCId=%s,VPCRegion=%s".formatted(create.vpc(), Check.present(scope.state().realm(), "realm").region())
+                                        : null);
+        return Stream.concat(newNamespace(scope, request).stream(), Stream.of(zone)).toList();
     }
 
     private static Permission namespace(Scope scope, String idOrArn) {

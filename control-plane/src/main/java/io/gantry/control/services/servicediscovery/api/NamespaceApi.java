@@ -1,5 +1,8 @@
 package io.gantry.control.services.servicediscovery.api;
 
+import io.gantry.control.services.route53.core.ZoneRecords;
+import io.gantry.control.services.route53.core.ZoneRow;
+import io.gantry.common.dns.DnsNames;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.invalid;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.matches;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
@@ -84,6 +87,7 @@ final class NamespaceApi {
         require(
                 Ec2State.VPCS.find(DefaultVpc.include(context.state()), request.vpc()) != null,
                 "The VPC %s does not exist.".formatted(request.vpc()));
+        rejectConflictingZone(context, request);
         long ttl =
                 request.properties() == null
                         ? PRIVATE_SOA_TTL
@@ -96,6 +100,19 @@ final class NamespaceApi {
                                 dns(NamespaceType.DNS_PRIVATE, ttl),
                                 request.vpc()))
                 .build();
+    }
+
+    /** The older zone would hide the namespace's records. Apply rejects a duplicate namespace. */
+    private static void rejectConflictingZone(RequestContext context, CreatePrivateDnsNamespaceRequest request) {
+        var vpc = new ZoneRow.Vpc(context.region().region(), request.vpc());
+        for (ZoneRecords zone : ZoneRecords.ofAccount(context.node().replica().state(), context.region().account())) {
+            ZoneRow other = zone.model();
+            require(
+                    other.namespaceArn() != null
+                            || !other.name().equals(DnsNames.normalize(request.name()))
+                            || !other.vpcs().contains(vpc),
+                    "The VPC %s is already associated with the hosted zone %s, which has the same name.".formatted(vpc.id(), zone.id()));
+        }
     }
 
     private static SdkPojo createPublic(

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.gantry.control.services.ecs.api.BalancerRows.GREEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -291,5 +292,25 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
         restored.deleteApplication(r -> r.applicationName("store"));
         assertThat(restored.listApplications().applications()).isEmpty();
         assertThat(restored.listDeployments().deployments()).isEmpty();
+    }
+
+    @Test
+    void aServiceThatHasDisabledServiceConnectCanUseCodeDeploy() {
+        ecs.updateCluster(r -> r.cluster("demo").serviceConnectDefaults(d -> d.namespace("shop")));
+        Consumer<Consumer<UpdateServiceRequest.Builder>> deployed =
+                change -> {
+                    update(change);
+                    pass(2);
+                    report(TargetRow.Health.INITIAL, true);
+                    pass(70);
+                    skip(10);
+                    pass(5);
+                };
+        deployed.accept(r -> r.deploymentController(c -> c.type("ECS")));
+        deployed.accept(r -> r.serviceConnectConfiguration(c -> c.enabled(true)));
+        assertThatThrownBy(() -> update(r -> r.deploymentController(c -> c.type("CODE_DEPLOY")))).hasMessageContaining("Service Connect");
+        deployed.accept(r -> r.serviceConnectConfiguration(c -> c.enabled(false)));
+        update(r -> r.deploymentController(c -> c.type("CODE_DEPLOY")));
+        assertThat(service().deploymentController().typeAsString()).isEqualTo("CODE_DEPLOY");
     }
 }

@@ -1,5 +1,8 @@
 package io.gantry.control.services.ecs.api;
 
+import java.util.stream.IntStream;
+import java.util.function.IntFunction;
+import software.amazon.awssdk.services.ecs.model.PortMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -490,5 +493,26 @@ class ServiceConnectTest extends AwsvpcFixture {
                 .extracting(Pool::id)
                 .containsExactly(blue);
         assertThat(watch(60)).endsWith("1/1");
+    }
+
+    @Test
+    void namesThatDifferOnlyInCaseAreRejected() {
+        create("web", serving(_ -> {}));
+        assertRejected("differs only in case from web.shop",
+                serving(s -> s.discoveryName("other").clientAliases(a -> a.dnsName("Web.shop").port(81))));
+        create("other", serving(s -> s.discoveryName("other").clientAliases(a -> a.dnsName("web.shop").port(81))));
+    }
+
+    @Test
+    void aNamespaceHasAtMostAThousandAliases() {
+        register(c -> c.portMappings(IntStream.range(0, 100).mapToObj(i -> PortMapping.builder().name("p" + i).containerPort(8000 + i).build()).toList()));
+        IntFunction<ServiceConnectConfiguration> hundred =
+                service -> ServiceConnectConfiguration.builder().enabled(true)
+                        .services(IntStream.range(0, 100)
+                                .mapToObj(i -> ServiceConnectService.builder().portName("p" + i).discoveryName("s" + service + "-" + i).clientAliases(a -> a.port(80)).build())
+                                .toList())
+                        .build();
+        IntStream.range(0, 10).forEach(service -> create("s" + service, hundred.apply(service)));
+        assertRejected("at most 1000 client aliases", hundred.apply(10));
     }
 }

@@ -33,7 +33,7 @@ final class CodeDeployRules {
         if (spec.schedulingStrategy() == SchedulingStrategy.DAEMON) {
             throw unsupported("the DAEMON scheduling strategy");
         }
-        if (ServiceConnectSpec.of(spec) != null) {
+        if (ServiceConnectSpec.enabled(spec) != null) {
             throw unsupported("Service Connect");
         }
         ExternalRules.refuseOfEcs(spec.deploymentConfiguration());

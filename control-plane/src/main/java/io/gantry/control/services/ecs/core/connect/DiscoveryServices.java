@@ -1,5 +1,8 @@
 package io.gantry.control.services.ecs.core.connect;
 
+import io.gantry.common.traffic.ServiceConnectNamespace.Alias;
+import java.util.HashMap;
+import java.util.Locale;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Port;
@@ -18,6 +21,9 @@ import software.amazon.awssdk.services.ecs.model.ServiceConnectServiceResource;
 /** The Cloud Map namespaces and services that ECS creates, and the names that they reserve. */
 public final class DiscoveryServices {
     private static final Map<String, String> MANAGED = Map.of("AmazonECSManaged", "true");
+
+    /** Each client's proxy has a port for each alias, and keeps the old ones while they change. */
+    private static final int MAX_ALIASES_PER_NAMESPACE = 1_000;
 
     private DiscoveryServices() {}
 
@@ -68,6 +74,30 @@ public final class DiscoveryServices {
                             .orElse(null);
             if (conflict != null) {
                 return conflict;
+            }
+        }
+        return ports.isEmpty() ? null : validateAliases(view, namespaceId, ports);
+    }
+
+    /** Validates the number and the spelling of a namespace's aliases, with these ports added. */
+    private static @Nullable String validateAliases(View view, String namespaceId, List<Port> ports) {
+        List<Alias> all =
+                Stream.concat(
+                                view.get(ServiceConnectMember.TABLE).values().flatMap(member -> member.portsIn(namespaceId)),
+                                ports.stream())
+                        .flatMap(port -> Stream.ofNullable(port.alias()))
+                        .distinct()
+                        .toList();
+        if (all.size() > MAX_ALIASES_PER_NAMESPACE) {
+            return "A namespace can have at most " + MAX_ALIASES_PER_NAMESPACE + " client aliases.";
+        }
+        // Most resolvers ignore case in a hosts file, and would find only the first spelling.
+        var spellings = new HashMap<String, String>();
+        for (Alias alias : all) {
+            String name = alias.dnsName();
+            String first = spellings.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> name);
+            if (!first.equals(name)) {
+                return "The dnsName %s differs only in case from %s, which the namespace already has.".formatted(name, first);
             }
         }
         return null;

@@ -1,0 +1,62 @@
+package io.gantry.control.services.ecs.agent;
+
+import io.gantry.common.acs.AcsJson;
+import io.gantry.common.dns.Zone;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Limits the records that one worker gets, so that they fit in its message and its memory. Accounts
+ * have equal shares, and what one leaves is divided among the others. Pure.
+ */
+final class ZoneBudget {
+    /** Half of the largest message that a worker accepts. */
+    static final long MAX_BYTES = 8 << 20;
+
+    /** A zone in one name server, which has its own copy. */
+    record Use(String account, Zone zone) {}
+
+    private record Cost(Use use, long bytes) {}
+
+    private ZoneBudget() {}
+
+    /** The largest zones of the accounts that exceed their share. */
+    static Set<Use> exceeding(List<Use> uses, long maxBytes) {
+        var copies = new LinkedHashMap<Use, Long>();
+        uses.forEach(use -> copies.merge(use, 1L, Long::sum));
+        Map<String, List<Cost>> accounts = new TreeMap<>();
+        copies.forEach(
+                (use, count) ->
+                        accounts.computeIfAbsent(use.account(), _ -> new ArrayList<>())
+                                .add(new Cost(use, count * bytes(use.zone()))));
+        var smallestFirst = new ArrayList<>(accounts.values());
+        smallestFirst.sort(
+                Comparator.comparingLong(costs -> costs.stream().mapToLong(Cost::bytes).sum()));
+        var exceeding = new HashSet<Use>();
+        long left = maxBytes;
+        int waiting = smallestFirst.size();
+        for (List<Cost> costs : smallestFirst) {
+            long share = left / waiting--;
+            costs.sort(Comparator.comparingLong(Cost::bytes));
+            for (Cost cost : costs) {
+                if (cost.bytes() > share) {
+                    exceeding.add(cost.use());
+                } else {
+                    share -= cost.bytes();
+                    left -= cost.bytes();
+                }
+            }
+        }
+        return exceeding;
+    }
+
+    private static long bytes(Zone zone) {
+        return AcsJson.mapper().writeValueAsBytes(zone).length;
+    }
+}
