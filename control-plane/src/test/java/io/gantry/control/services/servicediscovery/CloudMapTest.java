@@ -1,11 +1,8 @@
 package io.gantry.control.services.servicediscovery;
 
-import software.amazon.awssdk.services.route53.Route53Client;
-import software.amazon.awssdk.services.iam.IamClient;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.gantry.control.services.elb.ElbFixture.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
 import io.gantry.control.kernel.state.Command;
@@ -18,7 +15,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.iam.IamClient;
+import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.servicediscovery.ServiceDiscoveryClient;
 import software.amazon.awssdk.services.servicediscovery.model.DiscoverInstancesRequest;
 import software.amazon.awssdk.services.servicediscovery.model.DnsRecord;
@@ -413,8 +413,13 @@ class CloudMapTest {
     @Test
     void aNamespaceThatAHostedZoneWouldHideIsRejected() {
         node.client(Route53Client.builder())
-                .createHostedZone(r -> r.name("shop.internal").callerReference("1").vpc(v -> v.vpcId(vpc).vpcRegion(TestNode.REGION)));
-        assertThatThrownBy(() -> privateNamespace("Shop.internal", vpc)).hasMessageContaining("already associated with the hosted zone");
+                .createHostedZone(
+                        r ->
+                                r.name("shop.internal")
+                                        .callerReference("1")
+                                        .vpc(v -> v.vpcId(vpc).vpcRegion(TestNode.REGION)));
+        assertThatThrownBy(() -> privateNamespace("Shop.internal", vpc))
+                .hasMessageContaining("already associated with the hosted zone");
         assertThat(privateNamespace("shop.internal", vpc())).startsWith("ns-");
     }
 
@@ -422,18 +427,35 @@ class CloudMapTest {
     void aDnsNamespaceNeedsThePermissionToCreateAHostedZone() {
         IamClient iam = node.client(IamClient.builder());
         iam.createUser(r -> r.userName("dev"));
-        String policy = "{'Version':'2012-10-17','Statement':[{'Effect':'Allow','Action':'%s','Resource':'*'}]}".replace('\'', '"');
+        String policy =
+                "{'Version':'2012-10-17','Statement':[{'Effect':'Allow','Action':'%s','Resource':'*'}]}"
+                        .replace('\'', '"');
         Consumer<String> allow =
-                action -> iam.putUserPolicy(r -> r.userName("dev").policyName(action.substring(0, 5))
-                        .policyDocument(policy.formatted(action)));
+                action ->
+                        iam.putUserPolicy(
+                                r ->
+                                        r.userName("dev")
+                                                .policyName(action.substring(0, 5))
+                                                .policyDocument(policy.formatted(action)));
         allow.accept("servicediscovery:*");
         var key = iam.createAccessKey(r -> r.userName("dev")).accessKey();
-        ServiceDiscoveryClient dev = node.client(ServiceDiscoveryClient.builder(), TestNode.REGION, AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
+        ServiceDiscoveryClient dev =
+                node.client(
+                        ServiceDiscoveryClient.builder(),
+                        TestNode.REGION,
+                        AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
 
-        assertThat(created(dev.createHttpNamespace(r -> r.name("plain")).operationId())).startsWith("ns-");
-        assertThatThrownBy(() -> dev.createPublicDnsNamespace(r -> r.name("example.com"))).hasMessageContaining("route53:CreateHostedZone");
-        assertThatThrownBy(() -> dev.createPrivateDnsNamespace(r -> r.name("example.com").vpc(vpc))).hasMessageContaining("route53:CreateHostedZone");
+        assertThat(created(dev.createHttpNamespace(r -> r.name("plain")).operationId()))
+                .startsWith("ns-");
+        assertThatThrownBy(() -> dev.createPublicDnsNamespace(r -> r.name("example.com")))
+                .hasMessageContaining("route53:CreateHostedZone");
+        assertThatThrownBy(() -> dev.createPrivateDnsNamespace(r -> r.name("example.com").vpc(vpc)))
+                .hasMessageContaining("route53:CreateHostedZone");
         allow.accept("route53:CreateHostedZone");
-        assertThat(created(dev.createPrivateDnsNamespace(r -> r.name("example.com").vpc(vpc)).operationId())).startsWith("ns-");
+        assertThat(
+                        created(
+                                dev.createPrivateDnsNamespace(r -> r.name("example.com").vpc(vpc))
+                                        .operationId()))
+                .startsWith("ns-");
     }
 }

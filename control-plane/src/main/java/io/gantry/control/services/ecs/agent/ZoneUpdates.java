@@ -1,13 +1,10 @@
 package io.gantry.control.services.ecs.agent;
 
-import io.gantry.control.services.ecs.agent.ZoneBudget.Use;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Set;
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.dns.Zone;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.agent.ZoneBudget.Use;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.route53.core.RecordSource;
 import io.gantry.control.services.route53.core.ZoneRenderer;
@@ -17,8 +14,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Assembles the zones that one worker's name servers answer for. */
 public final class ZoneUpdates {
@@ -74,7 +73,10 @@ public final class ZoneUpdates {
             resolvers.add(
                     new Resolver(
                             vpc.vni(),
-                            uses(owner, zones.privateZones(new ZoneRow.Vpc(vpc.region().region(), vpc.id()))),
+                            uses(
+                                    owner,
+                                    zones.privateZones(
+                                            new ZoneRow.Vpc(vpc.region().region(), vpc.id()))),
                             uses(owner, zones.publicZones())));
         }
         resolvers.removeIf(each -> each.privateZones().isEmpty() && each.publicZones().isEmpty());
@@ -82,7 +84,10 @@ public final class ZoneUpdates {
         List<Use> published =
                 listener == null
                         ? List.of()
-                        : uses(account, renderer.apply(account).published(listener.replaceFirst(":.*", "")));
+                        : uses(
+                                account,
+                                renderer.apply(account)
+                                        .published(listener.replaceFirst(":.*", "")));
         var all = new ArrayList<>(published);
         for (Resolver resolver : resolvers) {
             all.addAll(resolver.privateZones());
@@ -102,7 +107,10 @@ public final class ZoneUpdates {
 
     private void warn(Worker row, Set<Use> exceeding) {
         List<String> names =
-                exceeding.stream().map(use -> use.account() + '/' + use.zone().name()).sorted().toList();
+                exceeding.stream()
+                        .map(use -> use.account() + '/' + use.zone().name())
+                        .sorted()
+                        .toList();
         if (!names.isEmpty() && !names.equals(emptied)) {
             log.atWarn()
                     .addKeyValue("worker", row.id())
@@ -112,20 +120,27 @@ public final class ZoneUpdates {
         emptied = names;
     }
 
-    /** A zone over the budget stays without records, so that its private names are not forwarded. */
-    private static DnsConfig assemble(List<Resolver> resolvers, List<Use> published, Set<Use> exceeding) {
+    /**
+     * A zone over the budget stays without records, so that its private names are not forwarded.
+     */
+    private static DnsConfig assemble(
+            List<Resolver> resolvers, List<Use> published, Set<Use> exceeding) {
         var indexes = new LinkedHashMap<Zone, Integer>();
         Function<Use, Integer> index =
                 use ->
                         indexes.computeIfAbsent(
-                                exceeding.contains(use) ? new Zone(use.zone().name(), List.of()) : use.zone(),
+                                exceeding.contains(use)
+                                        ? new Zone(use.zone().name(), List.of())
+                                        : use.zone(),
                                 _ -> indexes.size());
         List<DnsConfig.VpcZones> vpcs =
                 resolvers.stream()
-                        .map(each -> new DnsConfig.VpcZones(
-                                each.vni(),
-                                each.privateZones().stream().map(index).toList(),
-                                each.publicZones().stream().map(index).toList()))
+                        .map(
+                                each ->
+                                        new DnsConfig.VpcZones(
+                                                each.vni(),
+                                                each.privateZones().stream().map(index).toList(),
+                                                each.publicZones().stream().map(index).toList()))
                         .toList();
         List<Integer> authoritative = published.stream().map(index).toList();
         return new DnsConfig(List.copyOf(indexes.keySet()), vpcs, authoritative);

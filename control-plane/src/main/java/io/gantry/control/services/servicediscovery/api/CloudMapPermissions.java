@@ -1,10 +1,11 @@
-package io.gantry.control.services.servicediscovery.api; import io.gantry.common.check.Check; import java.util.stream.Stream;
+package io.gantry.control.services.servicediscovery.api;
 
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.service;
 import static io.gantry.control.services.servicediscovery.core.CloudMapState.NAMESPACES;
 import static io.gantry.control.services.servicediscovery.core.CloudMapState.SERVICES;
 
+import io.gantry.common.check.Check;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.RequestMembers;
@@ -18,6 +19,7 @@ import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceR
 import io.gantry.control.services.servicediscovery.core.CloudMapState.ServiceRow;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.servicediscovery.model.CreateHttpNamespaceRequest;
 import software.amazon.awssdk.services.servicediscovery.model.CreatePrivateDnsNamespaceRequest;
@@ -132,7 +134,13 @@ public final class CloudMapPermissions {
                         .with(
                                 "route53:VPCs",
                                 request instanceof CreatePrivateDnsNamespaceRequest create
-                                        ? "VPCId=%s,VPCRegion=%s".formatted(create.vpc(), Check.present(scope.state().realm(), "realm").region())
+                                        ? "VPCId=%s,VPCRegion=%s"
+                                                .formatted(
+                                                        create.vpc(),
+                                                        Check.present(
+                                                                        scope.state().realm(),
+                                                                        "realm")
+                                                                .region())
                                         : null);
         return Stream.concat(newNamespace(scope, request).stream(), Stream.of(zone)).toList();
     }

@@ -1,8 +1,5 @@
 package io.gantry.control.services.servicediscovery.api;
 
-import io.gantry.control.services.route53.core.ZoneRecords;
-import io.gantry.control.services.route53.core.ZoneRow;
-import io.gantry.common.dns.DnsNames;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.invalid;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.matches;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
@@ -11,12 +8,15 @@ import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.p
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.require;
 import static io.gantry.control.services.servicediscovery.core.CloudMapState.NAMESPACES;
 
+import io.gantry.common.dns.DnsNames;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.route53.core.ZoneRecords;
+import io.gantry.control.services.route53.core.ZoneRow;
 import io.gantry.control.services.servicediscovery.core.CloudMapCommands;
 import io.gantry.control.services.servicediscovery.core.CloudMapIds;
 import io.gantry.control.services.servicediscovery.core.CloudMapServices;
@@ -103,15 +103,19 @@ final class NamespaceApi {
     }
 
     /** The older zone would hide the namespace's records. Apply rejects a duplicate namespace. */
-    private static void rejectConflictingZone(RequestContext context, CreatePrivateDnsNamespaceRequest request) {
+    private static void rejectConflictingZone(
+            RequestContext context, CreatePrivateDnsNamespaceRequest request) {
         var vpc = new ZoneRow.Vpc(context.region().region(), request.vpc());
-        for (ZoneRecords zone : ZoneRecords.ofAccount(context.node().replica().state(), context.region().account())) {
+        for (ZoneRecords zone :
+                ZoneRecords.ofAccount(
+                        context.node().replica().state(), context.region().account())) {
             ZoneRow other = zone.model();
             require(
                     other.namespaceArn() != null
                             || !other.name().equals(DnsNames.normalize(request.name()))
                             || !other.vpcs().contains(vpc),
-                    "The VPC %s is already associated with the hosted zone %s, which has the same name.".formatted(vpc.id(), zone.id()));
+                    "The VPC %s is already associated with the hosted zone %s, which has the same name."
+                            .formatted(vpc.id(), zone.id()));
         }
     }
 

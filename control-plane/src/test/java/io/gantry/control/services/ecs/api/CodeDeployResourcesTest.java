@@ -1,8 +1,8 @@
 package io.gantry.control.services.ecs.api;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.gantry.control.services.ecs.api.BalancerRows.GREEN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
 import io.gantry.control.services.elb.core.TargetRow;
@@ -308,7 +308,8 @@ class CodeDeployResourcesTest extends CodeDeployFixture {
                 };
         deployed.accept(r -> r.deploymentController(c -> c.type("ECS")));
         deployed.accept(r -> r.serviceConnectConfiguration(c -> c.enabled(true)));
-        assertThatThrownBy(() -> update(r -> r.deploymentController(c -> c.type("CODE_DEPLOY")))).hasMessageContaining("Service Connect");
+        assertThatThrownBy(() -> update(r -> r.deploymentController(c -> c.type("CODE_DEPLOY"))))
+                .hasMessageContaining("Service Connect");
         deployed.accept(r -> r.serviceConnectConfiguration(c -> c.enabled(false)));
         update(r -> r.deploymentController(c -> c.type("CODE_DEPLOY")));
         assertThat(service().deploymentController().typeAsString()).isEqualTo("CODE_DEPLOY");

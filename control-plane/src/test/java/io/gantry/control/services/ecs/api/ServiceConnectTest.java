@@ -1,8 +1,5 @@
 package io.gantry.control.services.ecs.api;
 
-import java.util.stream.IntStream;
-import java.util.function.IntFunction;
-import software.amazon.awssdk.services.ecs.model.PortMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,12 +22,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.Deployment;
 import software.amazon.awssdk.services.ecs.model.InvalidParameterException;
 import software.amazon.awssdk.services.ecs.model.NamespaceNotFoundException;
+import software.amazon.awssdk.services.ecs.model.PortMapping;
 import software.amazon.awssdk.services.ecs.model.ServiceConnectConfiguration;
 import software.amazon.awssdk.services.ecs.model.ServiceConnectService;
 import software.amazon.awssdk.services.ecs.model.ServiceConnectServiceResource;
@@ -498,20 +498,51 @@ class ServiceConnectTest extends AwsvpcFixture {
     @Test
     void namesThatDifferOnlyInCaseAreRejected() {
         create("web", serving(_ -> {}));
-        assertRejected("differs only in case from web.shop",
-                serving(s -> s.discoveryName("other").clientAliases(a -> a.dnsName("Web.shop").port(81))));
-        create("other", serving(s -> s.discoveryName("other").clientAliases(a -> a.dnsName("web.shop").port(81))));
+        assertRejected(
+                "differs only in case from web.shop",
+                serving(
+                        s ->
+                                s.discoveryName("other")
+                                        .clientAliases(a -> a.dnsName("Web.shop").port(81))));
+        create(
+                "other",
+                serving(
+                        s ->
+                                s.discoveryName("other")
+                                        .clientAliases(a -> a.dnsName("web.shop").port(81))));
     }
 
     @Test
     void aNamespaceHasAtMostAThousandAliases() {
-        register(c -> c.portMappings(IntStream.range(0, 100).mapToObj(i -> PortMapping.builder().name("p" + i).containerPort(8000 + i).build()).toList()));
+        register(
+                c ->
+                        c.portMappings(
+                                IntStream.range(0, 100)
+                                        .mapToObj(
+                                                i ->
+                                                        PortMapping.builder()
+                                                                .name("p" + i)
+                                                                .containerPort(8000 + i)
+                                                                .build())
+                                        .toList()));
         IntFunction<ServiceConnectConfiguration> hundred =
-                service -> ServiceConnectConfiguration.builder().enabled(true)
-                        .services(IntStream.range(0, 100)
-                                .mapToObj(i -> ServiceConnectService.builder().portName("p" + i).discoveryName("s" + service + "-" + i).clientAliases(a -> a.port(80)).build())
-                                .toList())
-                        .build();
+                service ->
+                        ServiceConnectConfiguration.builder()
+                                .enabled(true)
+                                .services(
+                                        IntStream.range(0, 100)
+                                                .mapToObj(
+                                                        i ->
+                                                                ServiceConnectService.builder()
+                                                                        .portName("p" + i)
+                                                                        .discoveryName(
+                                                                                "s" + service + "-"
+                                                                                        + i)
+                                                                        .clientAliases(
+                                                                                a -> a.port(80))
+                                                                        .build())
+                                                .toList())
+                                .build();
         IntStream.range(0, 10).forEach(service -> create("s" + service, hundred.apply(service)));
         assertRejected("at most 1000 client aliases", hundred.apply(10));
     }

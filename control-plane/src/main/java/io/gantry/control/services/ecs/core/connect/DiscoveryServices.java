@@ -1,8 +1,6 @@
 package io.gantry.control.services.ecs.core.connect;
 
 import io.gantry.common.traffic.ServiceConnectNamespace.Alias;
-import java.util.HashMap;
-import java.util.Locale;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Port;
@@ -11,7 +9,9 @@ import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.servicediscovery.core.CloudMapNamespaces;
 import io.gantry.control.services.servicediscovery.core.CloudMapServices;
 import io.gantry.control.services.servicediscovery.core.CloudMapState;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -80,10 +80,13 @@ public final class DiscoveryServices {
     }
 
     /** Validates the number and the spelling of a namespace's aliases, with these ports added. */
-    private static @Nullable String validateAliases(View view, String namespaceId, List<Port> ports) {
+    private static @Nullable String validateAliases(
+            View view, String namespaceId, List<Port> ports) {
         List<Alias> all =
                 Stream.concat(
-                                view.get(ServiceConnectMember.TABLE).values().flatMap(member -> member.portsIn(namespaceId)),
+                                view.get(ServiceConnectMember.TABLE)
+                                        .values()
+                                        .flatMap(member -> member.portsIn(namespaceId)),
                                 ports.stream())
                         .flatMap(port -> Stream.ofNullable(port.alias()))
                         .distinct()
@@ -97,7 +100,8 @@ public final class DiscoveryServices {
             String name = alias.dnsName();
             String first = spellings.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> name);
             if (!first.equals(name)) {
-                return "The dnsName %s differs only in case from %s, which the namespace already has.".formatted(name, first);
+                return "The dnsName %s differs only in case from %s, which the namespace already has."
+                        .formatted(name, first);
             }
         }
         return null;
