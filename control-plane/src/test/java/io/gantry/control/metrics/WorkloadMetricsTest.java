@@ -10,6 +10,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.control.TestNode;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.cloudwatch.core.MetricSegments;
 import io.gantry.control.services.ecs.agent.Telemetry.Reporter;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
@@ -109,6 +110,54 @@ final class WorkloadMetricsTest {
                 .containsExactly("192.0.2.1:9100", "192.0.2.1:9100");
         assertThat(scrape(Audience.of(""))).doesNotContain(OTHER.account());
         assertThat(ScrapeTargets.tasks(node.log.state(), Audience.of(""))).isEmpty();
+    }
+
+    @Test
+    void anIdleWorkerOfAnUnusedClusterStoresNothing() {
+        ecs.createCluster(r -> r.clusterName("default"));
+        var size = Resource.builder().type("INTEGER").integerValue(2048);
+        worker =
+                WorkerId.parse(
+                        id(
+                                ecs.registerContainerInstance(
+                                                r ->
+                                                        r.totalResources(
+                                                                size.name("CPU").build(),
+                                                                size.name("MEMORY").build()))
+                                        .containerInstance()
+                                        .containerInstanceArn()));
+        reportIdle();
+        assertThat(node.log.state().get(MetricSegments.SEGMENTS).size()).isZero();
+
+        ecs.registerTaskDefinition(
+                r ->
+                        r.family("web")
+                                .containerDefinitions(
+                                        ContainerDefinition.builder()
+                                                .name("app")
+                                                .image("app")
+                                                .memory(200)
+                                                .build()));
+        ecs.createService(r -> r.serviceName("web").taskDefinition("web").desiredCount(0));
+        start = node.time.now();
+        reportIdle();
+        assertThat(minute("AWS/ECS", "CPUReservation").getFirst().maximum()).isZero();
+    }
+
+    private void reportIdle() {
+        for (int passed = 0; passed < 180; passed += 5) {
+            node.submit(
+                    new Command.Within(
+                            OTHER,
+                            new ConnectWorker(
+                                    worker, "n1", new Worker.AgentVersion(null, null, null))));
+            var frame =
+                    new PublishMetricsRequest(
+                            new MetricsMetadata(null, null, null, true, true), null, List.of(), 0);
+            assertThat(node.logic.ecs().telemetry().answer(new Reporter(OTHER, worker), frame))
+                    .isNotNull();
+            node.time.advance(Duration.ofSeconds(5));
+        }
     }
 
     private String scrape(Audience audience) {

@@ -9,6 +9,10 @@ import software.amazon.awssdk.services.ecs.model.ContainerOverride;
 import software.amazon.awssdk.services.ecs.model.DockerVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.FirelensConfiguration;
 import software.amazon.awssdk.services.ecs.model.LogConfiguration;
+import software.amazon.awssdk.services.eventbridge.model.HttpParameters;
+import software.amazon.awssdk.services.eventbridge.model.InputTransformer;
+import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
+import software.amazon.awssdk.services.eventbridge.model.Target;
 import software.amazon.awssdk.services.sns.model.ConfirmSubscriptionRequest;
 import software.amazon.awssdk.services.sns.model.PublishRequest;
 import software.amazon.awssdk.services.sns.model.SubscribeRequest;
@@ -28,6 +32,12 @@ final class Redaction {
                     Map.entry(ConfirmSubscriptionRequest.class, "Token"),
                     Map.entry(SubscribeRequest.class, "Endpoint"),
                     Map.entry(PublishRequest.class, "Message"),
+                    Map.entry(PutEventsRequestEntry.class, "Detail"),
+                    Map.entry(Target.class, "Input"),
+                    Map.entry(
+                            software.amazon.awssdk.services.scheduler.model.Target.class, "Input"),
+                    Map.entry(InputTransformer.class, "InputTemplate"),
+                    Map.entry(HttpParameters.class, "HeaderParameters"),
                     Map.entry(Credentials.class, "SessionToken"),
                     Map.entry(StartSessionResponse.class, "TokenValue"),
                     Map.entry(ResumeSessionResponse.class, "TokenValue"),

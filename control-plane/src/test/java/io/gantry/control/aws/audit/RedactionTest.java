@@ -25,8 +25,17 @@ import software.amazon.awssdk.services.ecs.model.DockerVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.StopTaskRequest;
 import software.amazon.awssdk.services.ecs.model.Volume;
+import software.amazon.awssdk.services.eventbridge.model.ConnectionBodyParameter;
+import software.amazon.awssdk.services.eventbridge.model.ConnectionHeaderParameter;
+import software.amazon.awssdk.services.eventbridge.model.ConnectionQueryStringParameter;
+import software.amazon.awssdk.services.eventbridge.model.CreateConnectionRequest;
+import software.amazon.awssdk.services.eventbridge.model.PutEventsRequest;
+import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
+import software.amazon.awssdk.services.eventbridge.model.PutTargetsRequest;
+import software.amazon.awssdk.services.eventbridge.model.Target;
 import software.amazon.awssdk.services.iam.model.CreateAccessKeyRequest;
 import software.amazon.awssdk.services.iam.model.CreateAccessKeyResponse;
+import software.amazon.awssdk.services.scheduler.model.CreateScheduleRequest;
 import software.amazon.awssdk.services.ssm.model.ResumeSessionResponse;
 import software.amazon.awssdk.services.ssm.model.SendCommandRequest;
 import software.amazon.awssdk.services.sts.model.AssumeRoleResponse;
@@ -120,6 +129,70 @@ class RedactionTest {
                         .volumes(Volume.builder().dockerVolumeConfiguration(driver).build())
                         .build();
         assertThat(written(request, null, null)).contains("splunk-token").doesNotContain("s3cret");
+    }
+
+    @Test
+    void theInputsOfEventsAndTargetsAreHidden() throws IOException {
+        var target =
+                Target.builder()
+                        .id("shown")
+                        .input("s3cret")
+                        .inputTransformer(t -> t.inputTemplate("s3cret"))
+                        .httpParameters(h -> h.headerParameters(Map.of("x-key", "s3cret")))
+                        .build();
+        List<SdkPojo> requests =
+                List.of(
+                        PutTargetsRequest.builder().targets(target).build(),
+                        PutEventsRequest.builder()
+                                .entries(
+                                        PutEventsRequestEntry.builder()
+                                                .source("shown")
+                                                .detail("s3cret")
+                                                .build())
+                                .build(),
+                        CreateScheduleRequest.builder()
+                                .target(t -> t.arn("shown").input("s3cret"))
+                                .build(),
+                        CreateConnectionRequest.builder()
+                                .name("shown")
+                                .authParameters(
+                                        a ->
+                                                a.basicAuthParameters(b -> b.password("s3cret"))
+                                                        .apiKeyAuthParameters(
+                                                                k -> k.apiKeyValue("s3cret"))
+                                                        .oAuthParameters(
+                                                                o ->
+                                                                        o.clientParameters(
+                                                                                c ->
+                                                                                        c
+                                                                                                .clientSecret(
+                                                                                                        "s3cret")))
+                                                        .invocationHttpParameters(
+                                                                h ->
+                                                                        h.headerParameters(
+                                                                                        ConnectionHeaderParameter
+                                                                                                .builder()
+                                                                                                .value(
+                                                                                                        "s3cret")
+                                                                                                .build())
+                                                                                .queryStringParameters(
+                                                                                        ConnectionQueryStringParameter
+                                                                                                .builder()
+                                                                                                .value(
+                                                                                                        "s3cret")
+                                                                                                .build())
+                                                                                .bodyParameters(
+                                                                                        ConnectionBodyParameter
+                                                                                                .builder()
+                                                                                                .value(
+                                                                                                        "s3cret")
+                                                                                                .build())))
+                                .build());
+        for (SdkPojo request : requests) {
+            assertThat(written(request, null, null).lines().toList().getLast())
+                    .contains("shown")
+                    .doesNotContain("s3cret");
+        }
     }
 
     @Test

@@ -7,7 +7,12 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
+import io.gantry.control.services.ec2.core.LaunchTemplateRows;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.autoscaling.model.CreateAutoScalingGroupRequest;
@@ -18,6 +23,8 @@ import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGrou
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingInstancesRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeScalingActivitiesRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeTagsRequest;
+import software.amazon.awssdk.services.autoscaling.model.LaunchTemplateSpecification;
+import software.amazon.awssdk.services.autoscaling.model.MixedInstancesPolicy;
 import software.amazon.awssdk.services.autoscaling.model.ResumeProcessesRequest;
 import software.amazon.awssdk.services.autoscaling.model.SetDesiredCapacityRequest;
 import software.amazon.awssdk.services.autoscaling.model.SetInstanceProtectionRequest;
@@ -40,13 +47,29 @@ public final class GroupPermissions {
         all.all(
                 CreateAutoScalingGroupRequest.class,
                 (scope, request) ->
-                        RequestMembers.creating(
-                                request,
-                                group(scope, request.autoScalingGroupName()),
-                                "autoscaling:CreateOrUpdateTags"));
+                        Stream.concat(
+                                        RequestMembers.creating(
+                                                request,
+                                                group(scope, request.autoScalingGroupName()),
+                                                "autoscaling:CreateOrUpdateTags")
+                                                .stream(),
+                                        launches(
+                                                scope,
+                                                request.launchTemplate(),
+                                                request.mixedInstancesPolicy()))
+                                .toList());
+        all.all(
+                UpdateAutoScalingGroupRequest.class,
+                (scope, request) ->
+                        Stream.concat(
+                                        Stream.of(group(scope, request.autoScalingGroupName())),
+                                        launches(
+                                                scope,
+                                                request.launchTemplate(),
+                                                request.mixedInstancesPolicy()))
+                                .toList());
         for (Class<? extends SdkPojo> type :
                 List.of(
-                        UpdateAutoScalingGroupRequest.class,
                         DeleteAutoScalingGroupRequest.class,
                         SetDesiredCapacityRequest.class,
                         SetInstanceProtectionRequest.class,
@@ -88,5 +111,36 @@ public final class GroupPermissions {
                         scope.arn("autoscaling", "autoScalingGroup:*:autoScalingGroupName/" + name))
                 : scope.on(row.model().spec().autoScalingGroupARN())
                         .withResourceTags(row.model().tags());
+    }
+
+    /** As in AWS, the caller must be allowed to launch from each template that it names. */
+    private static Stream<Permission> launches(
+            Permissions.Scope scope,
+            @Nullable LaunchTemplateSpecification single,
+            @Nullable MixedInstancesPolicy mixed) {
+        var named = new ArrayList<>(Stream.ofNullable(single).toList());
+        if (mixed != null && mixed.launchTemplate() != null) {
+            named.add(mixed.launchTemplate().launchTemplateSpecification());
+            mixed.launchTemplate().overrides().stream()
+                    .filter(Objects::nonNull)
+                    .forEach(each -> named.add(each.launchTemplateSpecification()));
+        }
+        return named.stream()
+                .filter(Objects::nonNull)
+                .map(
+                        each -> {
+                            var row =
+                                    LaunchTemplateRows.find(
+                                            scope.state(),
+                                            each.launchTemplateId(),
+                                            each.launchTemplateName());
+                            String arn =
+                                    scope.arn(
+                                            "ec2",
+                                            "launch-template/" + (row == null ? "*" : row.id()));
+                            return Permission.of("ec2:RunInstances", arn)
+                                    .with("ec2:LaunchTemplate", arn)
+                                    .withResourceTags(row == null ? Map.of() : row.tags());
+                        });
     }
 }

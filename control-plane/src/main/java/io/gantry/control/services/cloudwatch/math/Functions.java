@@ -192,6 +192,8 @@ record Functions(TimeRange range, int period, Budget budget) {
         if (condition instanceof Value.Scalar scalar) {
             return scalar.value() != 0 ? then : otherwise;
         }
+        // As in AWS's guide, a missing point of the last argument is 0 only if both are series.
+        boolean bothSeries = then instanceof Series && otherwise instanceof Series;
         return each(
                 condition,
                 s ->
@@ -199,7 +201,9 @@ record Functions(TimeRange range, int period, Budget budget) {
                                 i ->
                                         s.values[i] != 0
                                                 ? Operators.orZero(then, s.times[i])
-                                                : otherwise.at(s.times[i])));
+                                                : bothSeries
+                                                        ? Operators.orZero(otherwise, s.times[i])
+                                                        : otherwise.at(s.times[i])));
     }
 
     private static double fill(Series series, long time, Value filler) {

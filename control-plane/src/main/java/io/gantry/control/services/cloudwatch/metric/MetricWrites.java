@@ -36,6 +36,10 @@ public record MetricWrites(MetricStore store) {
     }
 
     private PutMetricDataResponse put(RequestContext context, PutMetricDataRequest request) {
+        if (!store.isAvailable()) {
+            throw AwsErrors.unavailable(
+                    "Metrics need feature level 2. Upgrade all control-plane nodes first.");
+        }
         String namespace = text(request.namespace(), "Namespace");
         requireValue(
                 !namespace.startsWith("AWS/"),

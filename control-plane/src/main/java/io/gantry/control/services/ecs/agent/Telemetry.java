@@ -122,7 +122,10 @@ public final class Telemetry {
                 reported.add(new TaskMetrics.Reported(state, task, metric.containerMetrics()));
             }
         }
-        tasks.record(from.namespace(), worker, reported, metrics.metadata().fin());
+        var cluster = states.own().clusters().get(worker.cluster());
+        boolean unused =
+                cluster == null || cluster.running() + cluster.pending() + cluster.services() == 0;
+        tasks.record(from.namespace(), worker, reported, metrics.metadata().fin(), unused);
     }
 
     /** Only what has changed goes into the log. */

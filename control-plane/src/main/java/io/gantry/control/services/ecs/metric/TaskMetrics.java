@@ -96,9 +96,18 @@ public final class TaskMetrics {
         return new Metric("AWS/ECS", name, StandardUnit.PERCENT);
     }
 
-    /** Records one frame of a worker that is registered in {@code region}. */
+    /**
+     * Records one frame of a worker that is registered in {@code region}.
+     *
+     * @param unused whether its cluster has no task or service; an idle worker of such a cluster
+     *     gives no sample, so that nothing is stored
+     */
     public synchronized void record(
-            AccountRegion region, Worker worker, List<Reported> tasks, boolean lastFrame) {
+            AccountRegion region,
+            Worker worker,
+            List<Reported> tasks,
+            boolean lastFrame,
+            boolean unused) {
         long now = Intervals.start(clock.nowMillis());
         prune(now);
         Report report = reports.get(worker.id());
@@ -112,7 +121,9 @@ public final class TaskMetrics {
         if (lastFrame) {
             report.open = false;
             report.complete = report.tasks;
-            recordInstance(report, Scope.of(region, worker.cluster()), worker);
+            if (!unused || !report.tasks.isEmpty()) {
+                recordInstance(report, Scope.of(region, worker.cluster()), worker);
+            }
         }
     }
 

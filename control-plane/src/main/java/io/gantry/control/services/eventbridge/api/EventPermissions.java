@@ -10,6 +10,7 @@ import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
+import io.gantry.control.services.eventbridge.invoke.TargetKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -173,8 +174,21 @@ public final class EventPermissions {
                                         : own.with(Map.of("events:TargetArn", targets)),
                                 "events:TagResource")
                                 .stream(),
-                        passedRoles(request, "events.amazonaws.com"))
+                        Stream.concat(
+                                passedRoles(request, "events.amazonaws.com"),
+                                invokedFunctions(request)))
                 .toList();
+    }
+
+    /**
+     * A function has no resource policy, so without a role the caller must be allowed to invoke it.
+     */
+    private static Stream<Permission> invokedFunctions(SdkPojo request) {
+        return RequestMembers.structures(request, "Targets").stream()
+                .filter(target -> RequestMembers.text(target, "RoleArn").isEmpty())
+                .map(target -> RequestMembers.text(target, "Arn"))
+                .filter(arn -> TargetKind.of(arn) == TargetKind.FUNCTION)
+                .map(arn -> Permission.of("lambda:InvokeFunction", arn));
     }
 
     private static Permission onBus(Scope scope, @Nullable String bus) {

@@ -6,6 +6,7 @@ import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.sns.core.SnsState;
 import io.gantry.control.services.sns.core.TopicRow;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.sns.model.ConfirmSubscriptionRequest;
@@ -57,12 +58,7 @@ public final class SnsPermissions {
                 .one(
                         ListTagsForResourceRequest.class,
                         (scope, request) -> on(scope, request.resourceArn()))
-                .one(
-                        SubscribeRequest.class,
-                        (scope, request) ->
-                                on(scope, request.topicArn())
-                                        .with("sns:Protocol", request.protocol())
-                                        .with("sns:Endpoint", request.endpoint()))
+                .all(SubscribeRequest.class, SnsPermissions::subscribe)
                 .one(
                         UnsubscribeRequest.class,
                         (scope, request) -> on(scope, request.subscriptionArn()))
@@ -92,5 +88,19 @@ public final class SnsPermissions {
         Resource<TopicRow> topic = SnsState.TOPICS.find(scope.state(), name);
         return scope.on(scope.arn("sns", name))
                 .withResourceTags(topic == null ? Map.of() : topic.tags());
+    }
+
+    /**
+     * A function has no resource policy and confirms nothing, so the caller must be allowed to
+     * invoke it.
+     */
+    private static List<Permission> subscribe(Permissions.Scope scope, SubscribeRequest request) {
+        Permission own =
+                on(scope, request.topicArn())
+                        .with("sns:Protocol", request.protocol())
+                        .with("sns:Endpoint", request.endpoint());
+        return "lambda".equalsIgnoreCase(request.protocol()) && request.endpoint() != null
+                ? List.of(own, Permission.of("lambda:InvokeFunction", request.endpoint()))
+                : List.of(own);
     }
 }

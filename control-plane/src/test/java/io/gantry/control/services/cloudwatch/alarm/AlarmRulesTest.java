@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.cloudwatch.model.MetricAlarm;
+import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
 
 class AlarmRulesTest {
     /**
@@ -113,5 +114,15 @@ class AlarmRulesTest {
         }
         assertThatThrownBy(() -> AlarmRule.parse("(".repeat(10_000)))
                 .hasMessageContaining("nested");
+    }
+
+    @Test
+    void aResultThatLacksStoredSamplesIsMissingData() {
+        var query = new AlarmQuery(List.of(), 60, 3);
+        var result = MetricDataResult.builder().timestamps(Instant.EPOCH).values(7.0);
+        Instant end = Instant.ofEpochSecond(60);
+        assertThat(query.samples(result.statusCode("Complete").build(), end))
+                .containsExactly(new AlarmQuery.Sample(Instant.EPOCH, 1, 7));
+        assertThat(query.samples(result.statusCode("InternalError").build(), end)).isEmpty();
     }
 }

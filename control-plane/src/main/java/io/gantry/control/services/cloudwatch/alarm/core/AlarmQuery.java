@@ -11,6 +11,7 @@ import software.amazon.awssdk.services.cloudwatch.model.AlarmPromQLCriteria;
 import software.amazon.awssdk.services.cloudwatch.model.MetricAlarm;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
+import software.amazon.awssdk.services.cloudwatch.model.StatusCode;
 
 /**
  * What a metric alarm reads: the last {@code periods} periods of the one query that returns data.
@@ -104,8 +105,11 @@ public record AlarmQuery(List<MetricDataQuery> queries, int periodSeconds, int p
         return end.minusSeconds((long) periodSeconds * periods);
     }
 
-    /** The datapoints of a result, newest first. */
+    /** The datapoints of a result, newest first; none if some samples could not be read. */
     public List<Sample> samples(MetricDataResult result, Instant end) {
+        if (result.statusCode() == StatusCode.INTERNAL_ERROR) {
+            return List.of();
+        }
         var samples = new ArrayList<Sample>();
         for (int i = result.values().size() - 1; i >= 0; i--) {
             Instant time = result.timestamps().get(i);
