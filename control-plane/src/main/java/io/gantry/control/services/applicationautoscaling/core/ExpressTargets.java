@@ -10,7 +10,6 @@ import io.gantry.control.services.ecs.core.state.ExpressIngress;
 import io.gantry.control.services.ecs.core.state.ExpressScaling;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -49,10 +48,7 @@ final class ExpressTargets {
         String id = TargetRow.PREFIX + service.key();
         AccountRegion region = Check.present(tx.realm(), "realm").home();
         Instant now = Instant.ofEpochMilli(tx.nowMillis());
-        UUID uuid =
-                UUID.nameUUIDFromBytes(
-                        (id + ' ' + service.version() + ' ' + now)
-                                .getBytes(StandardCharsets.UTF_8));
+        UUID uuid = new UUID(tx.nowMillis(), tx.sequence());
         Resource<TargetRow> old = ScalingState.TARGETS.find(tx, id);
         ScalableTarget target =
                 old == null ? ScalingModels.target(region, id, uuid, now) : old.model().target();
