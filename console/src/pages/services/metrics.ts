@@ -85,12 +85,13 @@ export async function readCharts(charts: ChartSpec[], [length, Period]: [number,
             ),
         ),
     });
+    const rate = (sum: number) => Math.round((sum * 600) / Period) / 10;
     const values = (prefix: string, perMinute = false) => {
         const sums = new Map<number, number>();
         for (const result of MetricDataResults.filter((each) => each.Id?.startsWith(prefix))) {
             result.Timestamps?.forEach((at, i) => sums.set(at, (sums.get(at) ?? 0) + (result.Values?.[i] ?? 0)));
         }
-        return times.map((at) => (perMinute ? ((sums.get(at) ?? 0) * 60) / Period : (sums.get(at) ?? null)));
+        return times.map((at) => (perMinute ? rate(sums.get(at) ?? 0) : (sums.get(at) ?? null)));
     };
     return charts.map(({ title, unit, perMinute, lines }, c) => ({
         label: title,
