@@ -7,10 +7,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.gantry.control.aws.JsonForm;
+import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -60,6 +63,9 @@ class ArchitectureTest {
                         .onlyDependOnClassesThat(
                                 resideInAnyPackage(PURE)
                                         .or(
+                                                JavaClass.Predicates.belongToAnyOf(
+                                                        JsonForm.class, URI.class))
+                                        .or(
                                                 resideInAnyPackage(
                                                         "java.lang..",
                                                         "java.util..",
@@ -72,6 +78,8 @@ class ArchitectureTest {
                                                         "software.amazon.awssdk.services..model..",
                                                         "software.amazon.awssdk.utils.builder..",
                                                         "com.fasterxml.jackson.annotation..",
+                                                        "tools.jackson..",
+                                                        "java.nio.charset..",
                                                         "com.google.re2j..",
                                                         "org.jspecify.."))),
                 noClasses()

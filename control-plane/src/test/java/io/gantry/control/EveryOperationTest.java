@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -60,6 +61,14 @@ class EveryOperationTest {
                     "sts:AssumeRole",
                     "sts:AssumeRoleWithWebIdentity",
                     "sns:ConfirmSubscription");
+
+    /** These let a service act for the caller, who must have that right too. */
+    private static final Map<String, String> SECOND_ACTIONS =
+            Map.of(
+                    "application-autoscaling:RegisterScalableTarget",
+                    "ecs:UpdateService",
+                    "logs:PutDeliverySource",
+                    "elasticloadbalancing:AllowVendedLogDeliveryForResource");
 
     private final TestNode node = new TestNode();
 
@@ -199,6 +208,7 @@ class EveryOperationTest {
 
     @Test
     void anOperationNeedsItsOwnActionAndNoOther() throws Exception {
+        var softly = new SoftAssertions();
         IamClient iam = node.client(IamClient.builder());
         List<Operation> operations =
                 operations(user(TestNode.ACCOUNT)).stream()
@@ -218,10 +228,15 @@ class EveryOperationTest {
                                     + operation.action()
                                     + " action");
             allow(iam, "Action", operation.action());
-            assertThat(operation.call(null))
-                    .as(operation.action())
-                    .doesNotContain("not authorized");
+            String result = operation.call(null);
+            String other = SECOND_ACTIONS.get(operation.action());
+            if (other == null) {
+                softly.assertThat(result).as(operation.action()).doesNotContain("not authorized");
+            } else {
+                softly.assertThat(result).contains("not authorized to perform: " + other);
+            }
         }
+        softly.assertAll();
     }
 
     /** Creates one resource of each service, and returns their names and ARNs. */

@@ -101,14 +101,14 @@ final class ServiceConnectIT {
                 "the interfaces' release",
                 () -> ec2.describeNetworkInterfaces().networkInterfaces().isEmpty());
         Patiently.awaitTrue(
-                "the data planes' exit",
+                "the proxies' removal",
                 () ->
                         workers()
                                 .noneMatch(
                                         worker ->
-                                                Files.exists(
-                                                        worker.resolve(
-                                                                "data-plane/desired.json"))));
+                                                mentions(
+                                                        worker.resolve("data-plane/desired.json"),
+                                                        ":task/" + CLUSTER + '/')));
     }
 
     private void createNetwork() {
@@ -335,5 +335,13 @@ final class ServiceConnectIT {
     private void gantry(String... arguments) throws Exception {
         GantryScript.Result result = shared.gantry.run(arguments);
         assertThat(result.code()).as(result.output()).isZero();
+    }
+
+    private static boolean mentions(Path file, String text) {
+        try {
+            return Files.readString(file).contains(text);
+        } catch (IOException absent) {
+            return false;
+        }
     }
 }
