@@ -129,6 +129,10 @@ public final class CloudMapPermissions {
 
     /** A DNS namespace has a hosted zone, which can hide any domain from the account's tasks. */
     private static List<Permission> newZone(Scope scope, SdkPojo request) {
+        if (RequestMembers.text(request, "name").isEmpty()) {
+            // Validation rejects it.
+            return newNamespace(scope, request);
+        }
         Permission zone =
                 Permission.of("route53:CreateHostedZone", Permission.ANY_RESOURCE)
                         .with(

@@ -27,12 +27,26 @@ class ZoneUpdatesTest {
         String id = dns.createHostedZone(r -> r.name(name).callerReference(name)).hostedZone().id();
         List<ResourceRecord> values =
                 IntStream.range(0, 100)
-                        .mapToObj(i -> ResourceRecord.builder().value("\"%0248d\"".formatted(i)).build())
+                        .mapToObj(
+                                i ->
+                                        ResourceRecord.builder()
+                                                .value("\"%0248d\"".formatted(i))
+                                                .build())
                         .toList();
         for (int i = 0; i < sets; i++) {
             String record = "r" + i + '.' + name;
-            Change change = Change.builder().action("CREATE").resourceRecordSet(s -> s.name(record).type("TXT").ttl(60L).resourceRecords(values)).build();
-            dns.changeResourceRecordSets(r -> r.hostedZoneId(id).changeBatch(b -> b.changes(change)));
+            Change change =
+                    Change.builder()
+                            .action("CREATE")
+                            .resourceRecordSet(
+                                    s ->
+                                            s.name(record)
+                                                    .type("TXT")
+                                                    .ttl(60L)
+                                                    .resourceRecords(values))
+                            .build();
+            dns.changeResourceRecordSets(
+                    r -> r.hostedZoneId(id).changeBatch(b -> b.changes(change)));
         }
     }
 
@@ -43,7 +57,9 @@ class ZoneUpdatesTest {
                         node.log.state(),
                         node.log.ecs().workers().values().findFirst().orElseThrow(),
                         TestNode.ACCOUNT,
-                        IntStream.range(0, vpcs).mapToObj(i -> new ZoneUpdates.TaskVpc(region, "vpc-" + i, i)).toList());
+                        IntStream.range(0, vpcs)
+                                .mapToObj(i -> new ZoneUpdates.TaskVpc(region, "vpc-" + i, i))
+                                .toList());
     }
 
     @Test
@@ -57,7 +73,8 @@ class ZoneUpdatesTest {
 
         DnsConfig few = render(2);
         assertThat(few.vpcs()).extracting(DnsConfig.VpcZones::vni).containsExactly(0, 1);
-        assertThat(few.vpcs().getFirst().publicZones()).isEqualTo(few.vpcs().getLast().publicZones());
+        assertThat(few.vpcs().getFirst().publicZones())
+                .isEqualTo(few.vpcs().getLast().publicZones());
         assertThat(texts(few.select(few.vpcs().getLast().publicZones()))).containsExactly(10L, 1L);
 
         DnsConfig many = render(40);
@@ -66,6 +83,13 @@ class ZoneUpdatesTest {
     }
 
     private static List<Long> texts(List<Zone> zones) {
-        return zones.stream().map(zone -> zone.records().stream().map(RecordSet::type).filter("TXT"::equals).count()).toList();
+        return zones.stream()
+                .map(
+                        zone ->
+                                zone.records().stream()
+                                        .map(RecordSet::type)
+                                        .filter("TXT"::equals)
+                                        .count())
+                .toList();
     }
 }
