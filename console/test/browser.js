@@ -55,10 +55,10 @@ export async function signIn(page, path = "/", key = rootKey, node = endpoint) {
 }
 
 /** Calls an operation in the page's session, without the page's code. */
-export async function aws(page, service, operation, input, node = endpoint) {
+export async function aws(page, service, operation, input, node = endpoint, region = undefined) {
     const token = await page.evaluate("localStorage.getItem('gantry-csrf-token')");
     const response = await page.request.post(`${node}/console/api/aws/${service}/${operation}`, {
-        headers: { origin: node, "x-gantry-console": token },
+        headers: { origin: node, "x-gantry-console": token, ...(region && { "x-gantry-region": region }) },
         data: input,
     });
     assert.ok(response.ok(), await response.text());

@@ -23,8 +23,8 @@ const EMPTY: Definition = {
 const FIELDS = {
     family: /family/i,
     image: /image/i,
-    port: /port\b/i,
-    memory: /memory/i,
+    port: /(\b|container|host)port/i,
+    memory: /memory|Fargate configuration/i,
     cpu: /cpu/i,
     environment: /environment/i,
 };
@@ -179,7 +179,7 @@ function DefinitionForm({ from }: { from?: Wire<TaskDefinition> }) {
                         {...form.getInputProps("port")}
                     />
                     <TextInput label="CPU units" description="1,024 are one vCPU." {...form.getInputProps("cpu")} />
-                    <TextInput label="Memory" description="In MiB." {...form.getInputProps("memory")} />
+                    <TextInput label="Memory" description="In MiB; on Fargate 2 to 8 for each CPU unit." {...form.getInputProps("memory")} />
                     <Textarea
                         label="Command"
                         description="One argument on each line; empty for the image's own."

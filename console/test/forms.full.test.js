@@ -1,0 +1,90 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { assertAccessible, aws, openBrowser, signIn } from "./browser.js";
+
+const NAME = `shop${process.pid}`;
+const SERVER = 'echo "$RELEASE" >/index.html; /bin/busybox httpd -f -p 8080 -h / & trap \'kill $!\' TERM; wait';
+
+test("a service is created, scaled, deployed blue/green and rolled back by clicks", async (t) => {
+    const { page, problems } = await openBrowser(t);
+    page.setDefaultTimeout(120_000);
+    const dialog = page.getByRole("dialog");
+    const field = (label) => dialog.getByLabel(label, { exact: true }).first();
+    const visit = (name) => page.getByRole("navigation").getByRole("link", { name, exact: true }).first().click();
+    const open = (name) => page.getByRole("button", { name, exact: true }).first().click();
+    const press = (name) => dialog.getByRole("button", { name, exact: true }).click();
+    async function submit(name) {
+        await assertAccessible(page);
+        await press(name);
+        await dialog.waitFor({ state: "hidden" }).catch(async () => assert.fail(await dialog.innerText()));
+    }
+    await signIn(page, "/clusters?region=ap-southeast-3");
+
+    await open("Create cluster");
+    await field("Name").fill(NAME);
+    await dialog.getByText(`--cluster-name ${NAME}`).waitFor();
+    await submit("Create");
+
+    await visit("Task definitions");
+    await open("Register definition");
+    await field("Family").fill(NAME);
+    await field("Image").fill("gantry-sample:latest");
+    await field("Container port").fill("8080");
+    await field("Command").fill(`/bin/busybox\nsh\n-c\n${SERVER}`);
+    await field("Environment").fill("RELEASE=one");
+    await field("Memory").fill("7");
+    await press("Register");
+    await field("Memory").and(page.locator("[aria-invalid=true]")).waitFor();
+    await field("Memory").fill("512");
+    await submit("Register");
+    await open("New revision");
+    await dialog.getByText("JSON", { exact: true }).click();
+    const json = field("Task definition");
+    await json.fill(`\uFEFF${(await json.inputValue()).replace('"one"', '"two"').replaceAll("\n", "\r\n")}`);
+    await submit("Register");
+
+    await visit("Services");
+    await open("Create service");
+    await field("Name").fill("web");
+    await field("Cluster").selectOption(NAME);
+    await field("Task definition").click();
+    await page.getByRole("option", { name: `${NAME}:1` }).click();
+    await dialog.getByLabel("Load balancer").check();
+    await dialog.getByLabel("Service discovery").check();
+    await field("Namespace").fill(`${NAME}.internal`);
+    await dialog.getByText("aws elbv2 create-listener").waitFor();
+    await field("Subnets").waitFor({ state: "attached" });
+    await submit("Create");
+    try {
+        const url = await page.getByRole("link", { name: /^http:/ }).first().getAttribute("href");
+        async function answers(release) {
+            for (const deadline = Date.now() + 120_000; Date.now() < deadline; await page.waitForTimeout(500)) {
+                const response = await page.request.get(url, { timeout: 5_000 }).catch(() => null);
+                if ((await response?.text())?.trim() === release) return;
+            }
+            assert.fail(`${url} never answered ${release}`);
+        }
+        await answers("one");
+
+        await open("Add scaling policy");
+        await field("Metric").selectOption("requests");
+        await field("Target value").fill("5000");
+        await submit("Add");
+        await page.getByRole("region").or(page.locator("section")).filter({ hasText: "Auto scaling" }).getByText(/5,?000/).first().waitFor();
+
+        await page.getByText("completed", { exact: true }).first().waitFor();
+        await open("Deploy");
+        await field("Strategy").selectOption("BLUE_GREEN");
+        await dialog.getByRole("cell", { name: `2 × ${NAME}:2` }).waitFor();
+        await submit("Deploy");
+        await answers("two");
+
+        await open("Roll back");
+        await submit("Roll back");
+        await answers("one");
+        assert.deepEqual(problems, []);
+    } finally {
+        const region = "ap-southeast-3";
+        await aws(page, "ecs", "deleteService", { cluster: NAME, service: "web", force: true }, undefined, region);
+    }
+});
