@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { assertAccessible, aws, openBrowser, signIn } from "./browser.js";
 
 const NAME = `shop${process.pid}`;
-const SERVER = 'echo "$RELEASE" >/index.html; /bin/busybox httpd -f -p 8080 -h / & trap \'kill $!\' TERM; wait';
+const SERVER = "echo \"$RELEASE\" >/index.html; /bin/busybox httpd -f -p 8080 -h / & trap 'kill $!' TERM; wait";
 
 test("a service is created, scaled, deployed blue/green and rolled back by clicks", async (t) => {
     const { page, problems } = await openBrowser(t);
@@ -56,7 +56,10 @@ test("a service is created, scaled, deployed blue/green and rolled back by click
     await field("Subnets").waitFor({ state: "attached" });
     await submit("Create");
     try {
-        const url = await page.getByRole("link", { name: /^http:/ }).first().getAttribute("href");
+        const url = await page
+            .getByRole("link", { name: /^http:/ })
+            .first()
+            .getAttribute("href");
         async function answers(release) {
             for (const deadline = Date.now() + 120_000; Date.now() < deadline; await page.waitForTimeout(500)) {
                 const response = await page.request.get(url, { timeout: 5_000 }).catch(() => null);
@@ -70,7 +73,13 @@ test("a service is created, scaled, deployed blue/green and rolled back by click
         await field("Metric").selectOption("requests");
         await field("Target value").fill("5000");
         await submit("Add");
-        await page.getByRole("region").or(page.locator("section")).filter({ hasText: "Auto scaling" }).getByText(/5,?000/).first().waitFor();
+        await page
+            .getByRole("region")
+            .or(page.locator("section"))
+            .filter({ hasText: "Auto scaling" })
+            .getByText(/5,?000/)
+            .first()
+            .waitFor();
 
         await page.getByText("completed", { exact: true }).first().waitFor();
         await open("Deploy");

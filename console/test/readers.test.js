@@ -11,7 +11,12 @@ test("a read-only user sees the pages, with HTML as text, and can change nothing
     await aws(page, "iam", "createUser", { UserName: NAME });
     await aws(page, "iam", "attachUserPolicy", { UserName: NAME, PolicyArn: "arn:aws:iam::aws:policy/ReadOnlyAccess" });
     const { AccessKey } = await aws(page, "iam", "createAccessKey", { UserName: NAME });
-    await aws(page, "secretsmanager", "createSecret", { Name: NAME, Description: HTML, SecretString: "hidden", ClientRequestToken: crypto.randomUUID() });
+    await aws(page, "secretsmanager", "createSecret", {
+        Name: NAME,
+        Description: HTML,
+        SecretString: "hidden",
+        ClientRequestToken: crypto.randomUUID(),
+    });
     await page.context().clearCookies();
     await signIn(page, "/secrets", { accessKeyId: AccessKey.AccessKeyId, secretAccessKey: AccessKey.SecretAccessKey });
 

@@ -179,7 +179,11 @@ function DefinitionForm({ from }: { from?: Wire<TaskDefinition> }) {
                         {...form.getInputProps("port")}
                     />
                     <TextInput label="CPU units" description="1,024 are one vCPU." {...form.getInputProps("cpu")} />
-                    <TextInput label="Memory" description="In MiB; on Fargate 2 to 8 for each CPU unit." {...form.getInputProps("memory")} />
+                    <TextInput
+                        label="Memory"
+                        description="In MiB; on Fargate 2 to 8 for each CPU unit."
+                        {...form.getInputProps("memory")}
+                    />
                     <Textarea
                         label="Command"
                         description="One argument on each line; empty for the image's own."

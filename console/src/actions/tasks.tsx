@@ -51,12 +51,13 @@ export function RunTask({ cluster }: { cluster?: string }) {
     );
 }
 
-export function StopTask({ task }: { task: Wire<Task> }) {
+export function StopTask({ task, compact }: { task: Wire<Task>; compact?: boolean }) {
     if (task.desiredStatus === "STOPPED") return null;
     const id = shortName(task.taskArn);
     return (
         <Confirm
             label="Stop"
+            size={compact ? "compact-sm" : undefined}
             title={`Stop the task ${id}?`}
             steps={[
                 step("ecs", "stopTask", {

@@ -1,4 +1,5 @@
 import { Badge } from "@mantine/core";
+import { useSyncExternalStore } from "react";
 import { duration } from "./format";
 
 const COLORS: [RegExp, string][] = [
@@ -19,11 +20,19 @@ export function Status({ of }: { of: string | undefined }) {
     );
 }
 
+const nowSeconds = () => Math.floor(Date.now() / 1000);
+
+function subscribe(tick: () => void): () => void {
+    const timer = setInterval(tick, 5_000);
+    return () => clearInterval(timer);
+}
+
 /** A time in seconds since the epoch, relative to now. */
 export function Time({ at }: { at: number | undefined }) {
+    const now = useSyncExternalStore(subscribe, nowSeconds);
     if (at === undefined) return null;
     const date = new Date(at * 1000);
-    const age = (Date.now() - date.getTime()) / 1000;
+    const age = now - at;
     return (
         <time dateTime={date.toISOString()} title={date.toLocaleString()}>
             {age < -5 ? `in ${duration(-age)}` : `${duration(Math.max(age, 0))} ago`}

@@ -50,7 +50,7 @@ export function Layout({ session }: { session: Session }) {
                     <Group gap="xs" wrap="nowrap">
                         <Burger opened={opened} onClick={toggle} hiddenFrom="sm" size="sm" aria-label="Navigation" />
                         <img src="/console/logo.svg" alt="" width={26} height={26} />
-                        <Text fw={700} size="lg">
+                        <Text fw={700} size="lg" visibleFrom="xs">
                             Gantry
                         </Text>
                     </Group>

@@ -107,7 +107,7 @@ export function TaskTable({ filter, targets, actions }: Props) {
         columns.Address = (task) => privateIp(task) ?? "–";
         columns.Zone = (task) => <span className="nowrap">{task.availabilityZone ?? "–"}</span>;
         columns.Started = (task) => <Time at={task.startedAt} />;
-        columns.Actions = (task) => <StopTask task={task} />;
+        columns.Actions = (task) => <StopTask task={task} compact />;
     }
     const tabs = [
         { value: "running", label: "Running" },

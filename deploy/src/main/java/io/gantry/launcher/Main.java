@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,8 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
+        // Formatted numbers are in stored keys, so their digits must be the same on all nodes.
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         Callable<Integer> part = part(arguments);
         System.exit(part == null ? GantryCommand.commandLine().execute(arguments) : run(part));
     }
