@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { assertAccessible, aws, openBrowser, signIn } from "./browser.js";
 
@@ -15,7 +16,7 @@ test("a read-only user sees the pages, with HTML as text, and can change nothing
         Name: NAME,
         Description: HTML,
         SecretString: "hidden",
-        ClientRequestToken: crypto.randomUUID(),
+        ClientRequestToken: randomUUID(),
     });
     await page.context().clearCookies();
     await signIn(page, "/secrets", { accessKeyId: AccessKey.AccessKeyId, secretAccessKey: AccessKey.SecretAccessKey });
