@@ -47,6 +47,7 @@ final class SampleImage {
             task=
             uri=${ECS_CONTAINER_METADATA_URI_V4#http://}
             server=${uri%%/*}
+            case $server in *:*) ;; *) server=$server:80 ;; esac
             # A statically linked wget may crash without the machine's name service files.
             for attempt in 1 2 3 4 5; do
                 [ -n "$uri" ] || break
