@@ -9,6 +9,7 @@ import io.gantry.worker.network.NetworkSettings.Mode;
 import io.gantry.worker.network.OneTaskVpc;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -57,8 +58,12 @@ final class AwsvpcTest {
         AcsContainer sidecar = shell("sidecar", "wget -qO- http://127.0.0.1:8081").build();
         try (var vpc = new OneTaskVpc(Mode.EMULATED, directory)) {
             assertThat(vpc.networks().attributes())
-                    .containsOnlyKeys("gantry.network.mode")
-                    .containsValue("emulated");
+                    .isEqualTo(
+                            Map.of(
+                                    "gantry.network.mode",
+                                    "emulated",
+                                    "gantry.network.address",
+                                    "127.0.0.1"));
             assertThat(engine.output(start(vpc, sidecar), sidecar)).isEqualTo("hello\n");
         }
     }
