@@ -60,7 +60,9 @@ final class LauncherIT {
         assertThat(first.code()).as(first.output()).isZero();
         Map<String, String> replies = replies(first.output());
         assertThat(replies).as(first.output()).hasSize(1);
-        assertThat(first.output().strip().lines().toList().getLast()).matches(REPLY);
+        List<String> end = first.output().strip().lines().toList().reversed();
+        assertThat(end.getFirst()).startsWith("http://127.0.0.1:" + port + "/console/#link=");
+        assertThat(end.get(3)).matches(REPLY);
         Set<String> tasks = answersOfBothTasks(replies);
         assertThat(replies(gantry("quickstart").output()).keySet()).isEqualTo(replies.keySet());
         assertThat(first.output())
