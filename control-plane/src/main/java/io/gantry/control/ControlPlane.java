@@ -30,7 +30,7 @@ import io.gantry.control.kernel.live.HazelcastLiveStore;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.raft.RaftNode;
-import io.gantry.control.kernel.raft.Release;
+import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.machines.ProgramProvider;

@@ -10,7 +10,7 @@ import io.gantry.control.kernel.leader.Founding;
 import io.gantry.control.kernel.leader.LevelKeeper;
 import io.gantry.control.kernel.leader.PolicyKeeper;
 import io.gantry.control.kernel.log.CommandLog;
-import io.gantry.control.kernel.raft.Release;
+import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.tls.NodeTls;

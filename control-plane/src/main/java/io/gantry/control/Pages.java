@@ -7,7 +7,7 @@ import io.gantry.control.http.HttpServer.Page;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.RaftNode;
 import io.gantry.control.kernel.raft.RaftStats;
-import io.gantry.control.kernel.raft.Release;
+import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.metrics.Audience;
 import io.gantry.control.metrics.Metrics;
 import io.gantry.control.metrics.ScrapeTargets;

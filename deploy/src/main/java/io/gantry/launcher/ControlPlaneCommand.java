@@ -6,6 +6,7 @@ import io.gantry.control.ControlPlane;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.HeapGrowth;
 import io.gantry.control.kernel.raft.RemovedException;
+import io.gantry.launcher.text.Failure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -3,6 +3,7 @@ package io.gantry.launcher;
 import ch.qos.logback.classic.Level;
 import io.gantry.common.config.Settings;
 import io.gantry.common.time.ClockOffset;
+import io.gantry.launcher.text.Failure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -14,6 +14,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
+import io.gantry.launcher.text.EscapingLayout;
 
 /**
  * Where logs go and who may write into them, unless the property {@code logback.configurationFile}

@@ -1,5 +1,6 @@
 package io.gantry.launcher;
 
+import io.gantry.launcher.client.Explanation;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;

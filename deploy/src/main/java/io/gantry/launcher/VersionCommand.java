@@ -1,6 +1,6 @@
 package io.gantry.launcher;
 
-import io.gantry.control.kernel.raft.Release;
+import io.gantry.control.kernel.raft.codec.Release;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -3,6 +3,10 @@ package io.gantry.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.launcher.client.Credentials;
+import io.gantry.launcher.local.LogFile;
+import io.gantry.launcher.local.Member;
+import io.gantry.launcher.text.Patience;
 import io.gantry.system.PackedProgram;
 import java.io.IOException;
 import java.net.URI;

@@ -4,6 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import io.gantry.launcher.admin.AuditCommand;
+import io.gantry.launcher.client.Explanation;
+import io.gantry.launcher.planning.PlanCommand;
+import io.gantry.launcher.task.EventLine;
+import io.gantry.launcher.task.TaskCommand;
+import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.Table;
+import io.gantry.launcher.text.TerminalText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,7 +3,7 @@ package io.gantry.control.admin;
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.RaftNode;
-import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.operator.OperatorRefused;
 import java.io.IOException;

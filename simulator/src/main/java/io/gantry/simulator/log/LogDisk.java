@@ -1,6 +1,6 @@
 package io.gantry.simulator.log;
 
-import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.simulator.time.Agenda;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.gantry.simulator.log;
 
-import io.gantry.control.kernel.raft.LogCodec;
 import io.gantry.control.kernel.raft.ReplicatedState.Batch;
+import io.gantry.control.kernel.raft.codec.LogCodec;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.gantry.simulator.log;
 
-import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import java.util.List;
 
 /** What members of a group tell each other, as in the paper on Raft. */

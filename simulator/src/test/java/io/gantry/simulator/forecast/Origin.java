@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.model.Resources;
 import io.gantry.control.kernel.raft.Backup;
 import io.gantry.control.kernel.raft.ReplicatedState.Applied;
-import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.simulator.load.Client;

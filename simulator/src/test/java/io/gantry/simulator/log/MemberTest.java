@@ -2,7 +2,7 @@ package io.gantry.simulator.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.simulator.log.Message.AskVote;
 import io.gantry.simulator.log.Message.Vote;
 import io.gantry.simulator.time.Agenda;

@@ -7,7 +7,7 @@ import io.gantry.control.aws.core.BackupState.*;
 import io.gantry.control.aws.core.BlobIds;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.crypto.EncryptionKey;
-import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;

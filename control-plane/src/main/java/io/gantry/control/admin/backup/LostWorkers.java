@@ -3,7 +3,7 @@ package io.gantry.control.admin.backup;
 import io.gantry.common.check.Check;
 import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.kernel.raft.Backup;
-import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;

@@ -1,7 +1,10 @@
 package io.gantry.control.kernel.raft;
 
-import io.gantry.control.kernel.raft.SnapshotFile.Header;
-import io.gantry.control.kernel.raft.SnapshotFile.Scanned;
+import io.gantry.control.kernel.raft.codec.Release;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile.Header;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile.Scanned;
+import io.gantry.control.kernel.raft.snapshot.SnapshotTables;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
 import java.io.IOException;

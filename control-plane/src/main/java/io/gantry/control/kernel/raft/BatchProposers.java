@@ -4,6 +4,8 @@ import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.log.CommandLog.Committed;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.CommandQueue.Submitted;
+import io.gantry.control.kernel.raft.codec.LogCodec;
+import io.gantry.control.kernel.raft.transport.ChannelTls;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Schema;
 import java.util.ArrayList;

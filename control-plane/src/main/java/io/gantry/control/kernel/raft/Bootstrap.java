@@ -3,6 +3,7 @@ package io.gantry.control.kernel.raft;
 import io.gantry.common.disk.DiskException;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
+import io.gantry.control.kernel.raft.disk.DurabilityGate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.raft;
 
+import io.gantry.control.kernel.raft.codec.Records;
 import java.util.Map;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;

@@ -29,11 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The group as this node sees it: who is in it, who leads it, and how to address it. */
-final class Group {
+public final class Group {
     private static final Logger log = LoggerFactory.getLogger(Group.class);
 
     /** What a group is called that was founded, as against one that was recovered. */
-    static final RaftGroupId FOUNDED =
+    public static final RaftGroupId FOUNDED =
             RaftGroupId.valueOf(
                     UUID.nameUUIDFromBytes(
                             "gantry control plane".getBytes(StandardCharsets.UTF_8)));

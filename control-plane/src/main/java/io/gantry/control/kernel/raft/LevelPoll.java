@@ -1,6 +1,7 @@
 package io.gantry.control.kernel.raft;
 
 import io.gantry.control.kernel.log.LogUnavailable;
+import io.gantry.control.kernel.raft.codec.Release;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;

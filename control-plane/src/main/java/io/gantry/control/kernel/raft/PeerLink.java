@@ -1,6 +1,10 @@
 package io.gantry.control.kernel.raft;
 
 import io.gantry.control.kernel.log.LogUnavailable;
+import io.gantry.control.kernel.raft.transport.ChannelTls;
+import io.gantry.control.kernel.raft.transport.PeerConnection;
+import io.gantry.control.kernel.raft.transport.PeerConnections;
+import io.gantry.control.kernel.raft.transport.RpcChannels;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +67,7 @@ final class PeerLink implements AutoCloseable {
             PeerConnection connection = connections.to(request.getServerId());
             return connection
                     .send(request.getCallId(), message)
-                    .orTimeout(RatisSettings.RPC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .orTimeout(RpcChannels.RPC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .exceptionallyCompose(failure -> closeIfLate(connection, failure))
                     .thenCompose(PeerLink::toReply);
         } catch (IOException unreachable) {

@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.raft;
 
+import io.gantry.control.kernel.raft.codec.Records;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.ratis.protocol.Message;

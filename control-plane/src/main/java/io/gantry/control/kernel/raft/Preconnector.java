@@ -1,6 +1,8 @@
 package io.gantry.control.kernel.raft;
 
 import io.gantry.common.time.LoopThread;
+import io.gantry.control.kernel.raft.transport.ChannelTls;
+import io.gantry.control.kernel.raft.transport.PeerConnections;
 import java.time.Duration;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;

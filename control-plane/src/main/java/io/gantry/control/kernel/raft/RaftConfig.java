@@ -1,6 +1,7 @@
 package io.gantry.control.kernel.raft;
 
 import io.gantry.common.time.Clock;
+import io.gantry.control.kernel.raft.codec.Release;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

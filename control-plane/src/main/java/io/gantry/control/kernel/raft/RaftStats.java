@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.raft;
 
+import io.gantry.control.kernel.raft.snapshot.SnapshotStats;
 import java.util.Map;
 
 /**

@@ -2,6 +2,7 @@ package io.gantry.control.kernel.raft;
 
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.RaftConfig.Timing;
+import io.gantry.control.kernel.raft.transport.GatedNetty;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,9 +30,6 @@ final class RatisSettings {
     private static final int TAKEN_BYTES = 1 << 20;
 
     private static final int SNAPSHOT_CHUNK_BYTES = 4 << 20;
-
-    /** Long enough for a chunk of a snapshot to reach a slow disk; elections do not wait for it. */
-    static final Duration RPC_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration NEWCOMER_SILENCE = Duration.ofSeconds(15);
 

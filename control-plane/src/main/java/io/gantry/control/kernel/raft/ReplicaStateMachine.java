@@ -6,6 +6,16 @@ import io.gantry.control.kernel.log.LogClock;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.log.Replica.Listener;
 import io.gantry.control.kernel.raft.ReplicatedState.Applied;
+import io.gantry.control.kernel.raft.codec.DeduplicationTable;
+import io.gantry.control.kernel.raft.codec.LogCodec;
+import io.gantry.control.kernel.raft.codec.Release;
+import io.gantry.control.kernel.raft.codec.Replies;
+import io.gantry.control.kernel.raft.codec.UndecodableException;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
+import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
+import io.gantry.control.kernel.raft.snapshot.SnapshotStats;
+import io.gantry.control.kernel.raft.snapshot.SnapshotStore;
+import io.gantry.control.kernel.raft.snapshot.SnapshotTaker;
 import io.gantry.control.kernel.state.State;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * takes and restores snapshots. One thread of Ratis applies; it alone writes the state, which
  * anybody may read.
  */
-final class ReplicaStateMachine extends BaseStateMachine {
+public final class ReplicaStateMachine extends BaseStateMachine {
     private final Clock clock;
     private final LogClock logClock;
     private final AppliedIndex applied;
@@ -57,7 +67,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     private final LongAdder commandsApplied = new LongAdder();
     private final LongAdder applyNanos = new LongAdder();
 
-    ReplicaStateMachine(RaftConfig config, Seed seed, AppliedIndex applied, Events events) {
+    public ReplicaStateMachine(RaftConfig config, Seed seed, AppliedIndex applied, Events events) {
         this(config.clock(), config.limits(), config.release(), seed, applied, events);
     }
 
@@ -80,7 +90,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
 
     /** What the node around this must know. Called on threads of Ratis that must not be held. */
-    interface Events {
+    public interface Events {
 
         /** This or another node has begun or ceased to lead. */
         void leaderMayHaveChanged(@Nullable RaftPeerId leader);
@@ -97,7 +107,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         void failed(Throwable cause);
     }
 
-    State state() {
+    public State state() {
         return copy.state();
     }
 

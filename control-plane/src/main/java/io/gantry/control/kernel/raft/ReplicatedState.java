@@ -2,6 +2,13 @@ package io.gantry.control.kernel.raft;
 
 import io.gantry.control.kernel.log.ApplyListener;
 import io.gantry.control.kernel.log.Replica.Listener;
+import io.gantry.control.kernel.raft.codec.DeduplicationTable;
+import io.gantry.control.kernel.raft.codec.LogCodec;
+import io.gantry.control.kernel.raft.codec.Release;
+import io.gantry.control.kernel.raft.codec.Replies;
+import io.gantry.control.kernel.raft.codec.UndecodableException;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
+import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.Changes;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Outcome;

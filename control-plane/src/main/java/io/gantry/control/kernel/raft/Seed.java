@@ -1,6 +1,9 @@
 package io.gantry.control.kernel.raft;
 
-import io.gantry.control.kernel.raft.SnapshotFile.Loaded;
+import io.gantry.control.kernel.raft.codec.DeduplicationTable;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile.Loaded;
+import io.gantry.control.kernel.raft.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param directory of the node
  */
-record Seed(Path directory) {
+public record Seed(Path directory) {
     private static final Logger log = LoggerFactory.getLogger(Seed.class);
     private static final String NAME = "restore.snapshot";
     private static final long FIRST_TERM = 1;

@@ -14,7 +14,7 @@ import io.gantry.control.aws.core.BlobIds;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.blob.BlobStore;
 import io.gantry.control.kernel.raft.Backup;
-import io.gantry.control.kernel.raft.SnapshotImage;
+import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import java.io.EOFException;

@@ -5,11 +5,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Waits for something to become true, within a bound. */
-final class Awaiting {
+public final class Awaiting {
 
     private Awaiting() {}
 
-    static void until(String what, BooleanSupplier holds) {
+    public static void until(String what, BooleanSupplier holds) {
         until(what, Duration.ofSeconds(30), holds);
     }
 

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.table.SortedTable;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
+import io.gantry.control.kernel.raft.codec.DeduplicationTable;
+import io.gantry.control.kernel.raft.codec.Release;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
+import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Transitions;

@@ -1,6 +1,11 @@
 package io.gantry.control.kernel.raft;
 
-import io.gantry.control.kernel.raft.SnapshotFile.Header;
+import io.gantry.control.kernel.raft.codec.DeduplicationTable;
+import io.gantry.control.kernel.raft.codec.LogCodec;
+import io.gantry.control.kernel.raft.codec.Records;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile.Header;
+import io.gantry.control.kernel.raft.snapshot.SnapshotTables;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Outcome;
 import io.gantry.control.kernel.state.Reply;

@@ -2,7 +2,11 @@ package io.gantry.control.kernel.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.kernel.raft.SnapshotFile.Header;
+import io.gantry.control.kernel.raft.codec.DeduplicationTable;
+import io.gantry.control.kernel.raft.codec.Records;
+import io.gantry.control.kernel.raft.codec.Release;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile.Header;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Kinds;
 import io.gantry.control.kernel.state.Schema;

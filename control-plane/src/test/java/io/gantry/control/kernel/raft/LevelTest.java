@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
+import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Schema;

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.disk.DiskException;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
+import io.gantry.control.kernel.raft.disk.LogCheck;
+import io.gantry.control.kernel.raft.disk.SegmentEntry;
+import io.gantry.control.kernel.raft.disk.SegmentFile;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.io.IOException;
 import java.nio.file.Files;

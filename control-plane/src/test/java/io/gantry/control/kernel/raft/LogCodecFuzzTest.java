@@ -3,6 +3,8 @@ package io.gantry.control.kernel.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.wire.Fuzzer;
+import io.gantry.control.kernel.raft.codec.LogCodec;
+import io.gantry.control.kernel.raft.codec.UndecodableException;
 import io.gantry.control.kernel.state.Schema;
 import java.nio.ByteBuffer;
 import java.util.List;

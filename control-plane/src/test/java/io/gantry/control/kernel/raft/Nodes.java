@@ -7,6 +7,7 @@ import io.gantry.control.kernel.log.ApplyListener;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.RaftConfig.Peer;
 import io.gantry.control.kernel.raft.RaftConfig.Timing;
+import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A group in this process. Nodes are numbered from 1. */
-final class Nodes implements AutoCloseable {
+public final class Nodes implements AutoCloseable {
 
     private final Path directory;
     private final List<Peer> peers;
@@ -51,7 +52,7 @@ final class Nodes implements AutoCloseable {
         return nodes;
     }
 
-    static Nodes started(Path directory, int count, Limits limits) throws IOException {
+    public static Nodes started(Path directory, int count, Limits limits) throws IOException {
         var nodes = new Nodes(directory, count, limits);
         nodes.startAll();
         return nodes;
@@ -117,7 +118,7 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    RaftNode start(int number) throws IOException {
+    public RaftNode start(int number) throws IOException {
         return start(number, config(number));
     }
 
@@ -127,7 +128,7 @@ final class Nodes implements AutoCloseable {
         return node;
     }
 
-    RaftNode node(int number) {
+    public RaftNode node(int number) {
         return Check.present(running.get(number), number);
     }
 
@@ -139,7 +140,7 @@ final class Nodes implements AutoCloseable {
         return List.copyOf(running.keySet());
     }
 
-    void crash(int number) {
+    public void crash(int number) {
         Check.present(running.remove(number), number).crash();
         // A process that dies writes no more; this one would, into the files of the next start.
         Path vote = voteUnderWay(number);
@@ -157,7 +158,7 @@ final class Nodes implements AutoCloseable {
     }
 
     /** The leader, once there is one that may serve. */
-    int leader() {
+    public int leader() {
         try {
             Awaiting.until("a leader is ready", () -> leading().size() == 1);
         } catch (AssertionError late) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
+import io.gantry.control.kernel.raft.transport.ChannelTls;
+import io.gantry.control.kernel.raft.transport.PeerConnections;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.CertificateAuthority.Issued;
 import io.gantry.control.kernel.tls.CertificateAuthority.Use;

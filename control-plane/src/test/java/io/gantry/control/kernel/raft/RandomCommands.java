@@ -68,7 +68,7 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 import software.amazon.awssdk.services.ecs.model.TaskSet;
 
 /** Commands of all kinds that mostly make sense in a given state. */
-final class RandomCommands {
+public final class RandomCommands {
     private static final Footprint SMALL =
             new Footprint(
                     new Resources(64, 32),
@@ -88,7 +88,7 @@ final class RandomCommands {
         ids = new IdSource(time, random);
     }
 
-    static Command createCluster(String name) {
+    public static Command createCluster(String name) {
         return new ClusterCommand.CreateCluster(
                 Cluster.builder()
                         .clusterName(name)

@@ -3,6 +3,9 @@ package io.gantry.control.kernel.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.control.kernel.raft.codec.DeduplicationTable;
+import io.gantry.control.kernel.raft.codec.LogCodec;
+import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Outcome;
 import io.gantry.control.kernel.state.State;

@@ -4,6 +4,7 @@ import io.gantry.common.model.HostPort;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.aws.core.FaultState;
+import io.gantry.control.kernel.raft.codec.LogCodec;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Deadline;

@@ -3,6 +3,7 @@ package io.gantry.control.kernel.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
+import io.gantry.control.kernel.raft.disk.VoteFile;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.nio.file.Files;
 import java.nio.file.Path;

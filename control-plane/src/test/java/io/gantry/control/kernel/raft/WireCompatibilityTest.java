@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Clock;
+import io.gantry.control.kernel.raft.transport.ChannelTls;
+import io.gantry.control.kernel.raft.transport.PeerConnections;
+import io.gantry.control.kernel.raft.transport.RaftTransport;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.kernel.tls.TlsMode;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
-import io.gantry.control.kernel.raft.LogCodec;
+import io.gantry.control.kernel.raft.codec.LogCodec;
 import io.gantry.control.kernel.resource.ResourceCommands.PutResource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;

@@ -15,7 +15,7 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.kernel.live.LocalLiveStore;
 import io.gantry.control.kernel.log.LocalLog;
-import io.gantry.control.kernel.raft.Release;
+import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Reply;

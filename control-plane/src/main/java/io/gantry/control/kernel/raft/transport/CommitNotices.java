@@ -1,0 +1,64 @@
+package io.gantry.control.kernel.raft.transport;
+
+import io.gantry.common.time.Timers;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+
+/**
+ * Has a leader tell the others at once what has been committed, also when no more entries follow
+ * that would say so by the way: whoever waits for a write on another node waits for this, and the
+ * next heartbeat may be 75 ms away. Ratis can put every commit into the log instead, which costs
+ * each write a second round over all disks.
+ */
+public final class CommitNotices {
+    /** More entries are likely to follow at once. */
+    private static final Duration FIRST = Duration.ofNanos(500_000);
+
+    /** After which a heartbeat is due anyway. */
+    private static final Duration LONGEST = Duration.ofMillis(50);
+
+    private final Timers loop;
+    private final Set<LogAppender> appenders = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    public CommitNotices(Timers loop) {
+        this.loop = loop;
+    }
+
+    /** Tells a follower too, for as long as this node leads. */
+    LogAppender with(LogAppender appender) {
+        appenders.add(appender);
+        return appender;
+    }
+
+    /** This node has applied an entry; called by the thread that applies. */
+    public void applied() {
+        if (!appenders.isEmpty() && scheduled.compareAndSet(false, true)) {
+            loop.after(FIRST, () -> tell(FIRST));
+        }
+    }
+
+    private void tell(Duration waited) {
+        scheduled.set(false);
+        appenders.removeIf(appender -> !appender.isRunning());
+        boolean all = true;
+        for (LogAppender appender : appenders) {
+            FollowerInfo follower = appender.getFollower();
+            if (follower.getCommitIndex() < appender.getRaftLog().getLastCommittedIndex()) {
+                all = false;
+                if (!appender.hasAppendEntries()) {
+                    appender.triggerHeartbeat();
+                }
+            }
+        }
+        // One that is still writing the entries has to hear of it later.
+        Duration next = waited.multipliedBy(2);
+        if (!all && next.compareTo(LONGEST) < 0 && scheduled.compareAndSet(false, true)) {
+            loop.after(next, () -> tell(next));
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.gantry.control.kernel.raft.transport;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.ratis.netty.NettyConfigKeys;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerReplyProto;
+import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
+import org.apache.ratis.rpc.SupportedRpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpcWithProxy;
+import org.apache.ratis.thirdparty.io.netty.bootstrap.ServerBootstrap;
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelFuture;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInitializer;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.NettyUtils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Listens on the Raft port and makes Ratis' calls to other servers. It has the wire format of
+ * Ratis' Netty transport, which offers no way to add TLS.
+ */
+public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, PeerConnections> {
+    private final RaftServer server;
+    private final ChannelTls tls;
+    private final InetSocketAddress address;
+    private final EventLoopGroup acceptor;
+    private final EventLoopGroup loops;
+    private volatile @Nullable Channel listener;
+
+    public RaftTransport(RaftServer server, ChannelTls tls, PeerConnections outgoing) {
+        super(server::getId, _ -> outgoing);
+        this.server = server;
+        this.tls = tls;
+        this.address =
+                new InetSocketAddress(
+                        NettyConfigKeys.Server.host(server.getProperties()),
+                        NettyConfigKeys.Server.port(server.getProperties()));
+        // Separate, because requests block the other loops.
+        this.acceptor = NettyUtils.newEventLoopGroup("raft-accept-" + address.getPort(), 1, true);
+        this.loops = RpcChannels.newEventLoops("raft-in-" + address.getPort());
+    }
+
+    @Override
+    public SupportedRpcType getRpcType() {
+        return SupportedRpcType.NETTY;
+    }
+
+    @Override
+    public InetSocketAddress getInetSocketAddress() {
+        return address;
+    }
+
+    @Override
+    protected void startImpl() throws IOException {
+        ChannelFuture bound =
+                new ServerBootstrap()
+                        .group(acceptor, loops)
+                        .channel(NettyUtils.getServerChannelClass(loops))
+                        .childHandler(new Initializer())
+                        .bind(address)
+                        .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            closeImpl();
+            throw new IOException(
+                    "cannot listen on %s: %s".formatted(address, bound.cause().getMessage()),
+                    bound.cause());
+        }
+        listener = bound.channel();
+    }
+
+    @Override
+    public void closeImpl() throws IOException {
+        Channel listening = listener;
+        if (listening != null) {
+            var _ = listening.close().awaitUninterruptibly();
+        }
+        var accepting = acceptor.shutdownGracefully(0, 100, TimeUnit.MILLISECONDS);
+        var serving = loops.shutdownGracefully(0, 100, TimeUnit.MILLISECONDS);
+        accepting.awaitUninterruptibly(1, TimeUnit.SECONDS);
+        serving.awaitUninterruptibly(1, TimeUnit.SECONDS);
+        super.closeImpl();
+    }
+
+    @Override
+    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        return call(request.getServerRequest(), message().setRequestVoteRequest(request))
+                .getRequestVoteReply();
+    }
+
+    @Override
+    public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
+            throws IOException {
+        return call(request.getServerRequest(), message().setAppendEntriesRequest(request))
+                .getAppendEntriesReply();
+    }
+
+    @Override
+    public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
+            throws IOException {
+        return call(request.getServerRequest(), message().setInstallSnapshotRequest(request))
+                .getInstallSnapshotReply();
+    }
+
+    @Override
+    public StartLeaderElectionReplyProto startLeaderElection(
+            StartLeaderElectionRequestProto request) throws IOException {
+        return call(request.getServerRequest(), message().setStartLeaderElectionRequest(request))
+                .getStartLeaderElectionReply();
+    }
+
+    private static RaftNettyServerRequestProto.Builder message() {
+        return RaftNettyServerRequestProto.newBuilder();
+    }
+
+    private RaftNettyServerReplyProto call(
+            RaftRpcRequestProto header, RaftNettyServerRequestProto.Builder request)
+            throws IOException {
+        RaftPeerId peer = RaftPeerId.valueOf(header.getReplyId());
+        long millis = RpcChannels.RPC_TIMEOUT.toMillis() + header.getTimeoutMs();
+        try {
+            return getProxies()
+                    .to(peer)
+                    .send(header.getCallId(), request.build())
+                    .get(millis, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException failed) {
+            throw IOUtils.toIOException(failed);
+        } catch (TimeoutException late) {
+            getProxies().resetProxy(peer);
+            throw new TimeoutIOException(peer + " did not reply in " + millis + " ms", late);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw IOUtils.toInterruptedIOException("calling " + peer, interrupted);
+        }
+    }
+
+    private final class Initializer extends ChannelInitializer<Channel> {
+        @Override
+        protected void initChannel(Channel channel) {
+            tls.initServer(channel);
+            RpcChannels.addCodec(channel, RaftNettyServerRequestProto.getDefaultInstance());
+            channel.pipeline().addLast(new RpcHandler(server, tls));
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.gantry.control.kernel.raft.transport;
+
+import java.io.IOException;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.netty.NettyProtos.RaftNettyExceptionReplyProto;
+import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerReplyProto;
+import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.channel.SimpleChannelInboundHandler;
+import org.apache.ratis.util.ProtoUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers the requests of one accepted connection, one after the other. Ratis' administrative
+ * requests are not served: nodes make them only locally.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Netty reports failures to the pipeline.
+final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerRequestProto> {
+    private static final Logger log = LoggerFactory.getLogger(RpcHandler.class);
+
+    private final RaftServer server;
+    private final ChannelTls tls;
+
+    RpcHandler(RaftServer server, ChannelTls tls) {
+        this.server = server;
+        this.tls = tls;
+    }
+
+    @Override
+    protected void channelRead0(
+            ChannelHandlerContext context, RaftNettyServerRequestProto request) {
+        if (!tls.allows(context.channel())) {
+            context.close();
+            return;
+        }
+        RaftRpcRequestProto header = header(request);
+        var reply = RaftNettyServerReplyProto.newBuilder();
+        try {
+            answer(request, reply);
+        } catch (IOException failed) {
+            reply.setExceptionReply(failure(header, failed));
+        } catch (RuntimeException failed) {
+            log.atWarn().setCause(failed).log("Raft request failed");
+            reply.setExceptionReply(failure(header, new IOException(failed.toString())));
+        }
+        context.writeAndFlush(reply.build());
+    }
+
+    /** Anyone can cause these failures, so they must not fill the log. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        log.atDebug()
+                .addKeyValue("from", context.channel().remoteAddress())
+                .setCause(cause)
+                .log("Raft connection closed");
+        context.close();
+    }
+
+    private static RaftRpcRequestProto header(RaftNettyServerRequestProto request) {
+        return switch (request.getRaftNettyServerRequestCase()) {
+            case APPENDENTRIESREQUEST -> request.getAppendEntriesRequest().getServerRequest();
+            case REQUESTVOTEREQUEST -> request.getRequestVoteRequest().getServerRequest();
+            case INSTALLSNAPSHOTREQUEST -> request.getInstallSnapshotRequest().getServerRequest();
+            case STARTLEADERELECTIONREQUEST ->
+                    request.getStartLeaderElectionRequest().getServerRequest();
+            case RAFTCLIENTREQUEST -> request.getRaftClientRequest().getRpcRequest();
+            default -> throw unsupported(request);
+        };
+    }
+
+    private void answer(
+            RaftNettyServerRequestProto request, RaftNettyServerReplyProto.Builder reply)
+            throws IOException {
+        switch (request.getRaftNettyServerRequestCase()) {
+            case APPENDENTRIESREQUEST ->
+                    reply.setAppendEntriesReply(
+                            server.appendEntries(request.getAppendEntriesRequest()));
+            case REQUESTVOTEREQUEST ->
+                    reply.setRequestVoteReply(server.requestVote(request.getRequestVoteRequest()));
+            case INSTALLSNAPSHOTREQUEST ->
+                    reply.setInstallSnapshotReply(
+                            server.installSnapshot(request.getInstallSnapshotRequest()));
+            case STARTLEADERELECTIONREQUEST ->
+                    reply.setStartLeaderElectionReply(
+                            server.startLeaderElection(request.getStartLeaderElectionRequest()));
+            case RAFTCLIENTREQUEST -> {
+                RaftClientRequestProto call = request.getRaftClientRequest();
+                reply.setRaftClientReply(
+                        ClientProtoUtils.toRaftClientReplyProto(
+                                server.submitClientRequest(
+                                        ClientProtoUtils.toRaftClientRequest(call))));
+            }
+            default -> throw unsupported(request);
+        }
+    }
+
+    private static IllegalArgumentException unsupported(RaftNettyServerRequestProto request) {
+        return new IllegalArgumentException(
+                "unsupported request " + request.getRaftNettyServerRequestCase());
+    }
+
+    private static RaftNettyExceptionReplyProto.Builder failure(
+            RaftRpcRequestProto request, IOException cause) {
+        return RaftNettyExceptionReplyProto.newBuilder()
+                .setException(ProtoUtils.writeObject2ByteString(cause))
+                .setRpcReply(
+                        RaftRpcReplyProto.newBuilder()
+                                .setCallId(request.getCallId())
+                                .setRequestorId(request.getRequestorId())
+                                .setReplyId(request.getReplyId()));
+    }
+}

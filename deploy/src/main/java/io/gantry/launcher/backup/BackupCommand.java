@@ -1,0 +1,28 @@
+package io.gantry.launcher.backup;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Backups of the control plane in the object store. */
+@Command(
+        name = "backup",
+        description = {
+            "Create, list, verify or restore backups of the control plane in the object store.",
+            "Backups are encrypted with the file secrets-key: keep a copy of it elsewhere."
+        },
+        subcommands = {
+            BackupCreateCommand.class,
+            BackupListCommand.class,
+            BackupVerifyCommand.class,
+            BackupRestoreCommand.class
+        })
+public final class BackupCommand implements Runnable {
+    @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public void run() {
+        throw new CommandLine.ParameterException(
+                spec.commandLine(), "Which one: create, list, verify or restore?");
+    }
+}

@@ -1,0 +1,33 @@
+package io.gantry.launcher.backup;
+
+import io.gantry.control.admin.backup.BackupReader;
+import io.gantry.control.kernel.raft.Backup;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Checks that a backup can be restored. */
+@Command(
+        name = "verify",
+        description =
+                "Restore a backup into scratch space, compare it with what was saved, and check that the store has all blobs that it refers to. No node needs to run.")
+final class BackupVerifyCommand implements Callable<Integer> {
+    @Mixin private final BackupSelection selection = new BackupSelection();
+
+    @Override
+    public Integer call() {
+        selection.verify("The backup failed verification", BackupVerifyCommand::report);
+        return 0;
+    }
+
+    private static void report(String id, BackupReader.Verified backup) throws IOException {
+        if (!backup.missing().isEmpty()) {
+            throw new IOException(BackupSelection.describeMissing(backup));
+        }
+        System.out.printf(
+                "%s is intact, and the store has all %d blobs that it refers to.%n",
+                id, backup.references());
+        System.out.print(SnapshotSummary.text(Backup.inspect(backup.snapshot())));
+    }
+}

@@ -1,0 +1,144 @@
+package io.gantry.launcher.check;
+
+import io.gantry.launcher.check.Finding.Verdict;
+import io.gantry.launcher.text.TerminalText;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Reports what of a user's files runs on Gantry. */
+@Command(
+        name = "check",
+        description = "Report what of your AWS files runs here, is only stored or is missing.",
+        footer =
+                "%nExits with 0 if nothing is missing, 1 if something is, and 2 if a file is invalid or cannot be read.")
+public final class CheckCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(
+            paramLabel = "PATH",
+            arity = "1..*",
+            description =
+                    "A task definition, a CloudFormation template, the output of 'terraform show -json PLAN', or a directory of them such as cdk.out.")
+    private List<Path> paths = new ArrayList<>();
+
+    @Option(
+            names = "--parameter",
+            paramLabel = "NAME=VALUE",
+            description = "The value of a template's parameter, instead of its default.")
+    private Map<String, String> parameters = new LinkedHashMap<>();
+
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+        var checker = new Checker(parameters);
+        List<Checker.Result> results =
+                paths.stream().flatMap(path -> checker.check(path).stream()).toList();
+        List<Finding> findings =
+                results.stream().flatMap(result -> result.findings().stream()).toList();
+        if (!checker.unusedParameters().isEmpty()
+                && results.stream().allMatch(result -> result.error() == null)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    TerminalText.line(
+                            "No template has the parameters " + checker.unusedParameters()));
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.println(TerminalText.lines(json(results, findings).toPrettyString()));
+        } else {
+            results.forEach(result -> print(result, out));
+            if (results.stream().anyMatch(result -> result.error() == null)) {
+                out.printf(
+                        "%d run, %d only stored, %d missing.%s%n",
+                        count(findings, Verdict.RUNS),
+                        count(findings, Verdict.STORED),
+                        count(findings, Verdict.MISSING),
+                        count(findings, Verdict.MISSING) > 0 ? " See docs/moving.md." : "");
+            }
+        }
+        out.flush();
+        return results.stream().anyMatch(result -> result.error() != null)
+                ? 2
+                : count(findings, Verdict.MISSING) > 0 ? 1 : 0;
+    }
+
+    private void print(Checker.Result result, PrintWriter out) {
+        if (result.error() != null) {
+            spec.commandLine()
+                    .getErr()
+                    .println(TerminalText.line(result.file() + ": " + result.error()));
+            return;
+        }
+        out.println(TerminalText.line(result.file()));
+        for (Finding finding :
+                result.findings().stream()
+                        .sorted(Comparator.comparing(Finding::verdict))
+                        .toList()) {
+            out.println(
+                    TerminalText.line(
+                            "  %-8s %s (%s)%s"
+                                    .formatted(
+                                            name(finding.verdict()),
+                                            finding.subject(),
+                                            finding.type(),
+                                            finding.detail().isEmpty()
+                                                    ? ""
+                                                    : ": " + finding.detail())));
+            if (!finding.advice().isEmpty()) {
+                out.println(" ".repeat(11) + finding.advice());
+            }
+        }
+        out.println();
+    }
+
+    private static ObjectNode json(List<Checker.Result> results, List<Finding> findings) {
+        ObjectNode report = JsonNodeFactory.instance.objectNode();
+        for (Verdict verdict : Verdict.values()) {
+            report.put(name(verdict), count(findings, verdict));
+        }
+        ArrayNode files = report.putArray("files");
+        for (Checker.Result result : results) {
+            ArrayNode list =
+                    files.addObject()
+                            .put("file", result.file().toString())
+                            .put("error", result.error())
+                            .putArray("findings");
+            result.findings()
+                    .forEach(
+                            finding ->
+                                    list.addObject()
+                                            .put("verdict", name(finding.verdict()))
+                                            .put("subject", finding.subject())
+                                            .put("type", finding.type())
+                                            .put("detail", finding.detail())
+                                            .put("advice", finding.advice()));
+        }
+        return report;
+    }
+
+    private static long count(List<Finding> findings, Verdict verdict) {
+        return findings.stream().filter(finding -> finding.verdict() == verdict).count();
+    }
+
+    private static String name(Verdict verdict) {
+        return verdict.name().toLowerCase(Locale.ROOT);
+    }
+}

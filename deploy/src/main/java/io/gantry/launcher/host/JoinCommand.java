@@ -1,0 +1,134 @@
+package io.gantry.launcher.host;
+
+import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.kernel.tls.JoinToken;
+import io.gantry.launcher.client.Credentials;
+import io.gantry.launcher.client.Membership;
+import io.gantry.launcher.client.PinnedTrust;
+import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.local.HostFiles;
+import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.options.BalancerRangeOption;
+import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.Progress;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Makes this machine a node or a worker of an installation. */
+@Command(
+        name = "join",
+        description = {
+            "Make this machine a node or a worker of an installation.",
+            "\"gantry init\" and \"gantry token\" print the whole command. Run again, it finishes what is left and changes no file."
+        })
+public final class JoinCommand implements Callable<Integer> {
+    @Parameters(
+            paramLabel = "NODE",
+            arity = "1",
+            split = ",",
+            description = "HOST:PORT of nodes of the installation")
+    private List<String> addresses = new ArrayList<>();
+
+    @Option(
+            names = "--token",
+            required = true,
+            paramLabel = "TOKEN",
+            description = "says whether this becomes a node or a worker")
+    private String text = "";
+
+    @Mixin private final HostOptions host = new HostOptions();
+    @Mixin private final BalancerRangeOption balancers = new BalancerRangeOption();
+
+    @Override
+    public Integer call() {
+        JoinToken token;
+        try {
+            token = JoinToken.parse(text);
+        } catch (IllegalArgumentException malformed) {
+            throw new Failure(String.valueOf(malformed.getMessage()), malformed);
+        }
+        String range = balancers.validated();
+        if (range != null && token.role() == JoinToken.Role.NODE) {
+            throw new Failure("--balancer-range is for workers, but this is a node's token.");
+        }
+        var client = new JoinClient(token, addresses);
+        var progress = new Progress(System.out);
+        HostFiles files = host.files();
+        files.locked(
+                () -> {
+                    switch (token.role()) {
+                        case NODE ->
+                                joinNode(
+                                        client,
+                                        HostService.of(files, Kind.CONTROL_PLANE, progress));
+                        case WORKER ->
+                                joinWorker(
+                                        client,
+                                        HostService.of(files, Kind.WORKER, progress),
+                                        range);
+                    }
+                });
+        return 0;
+    }
+
+    private void joinNode(JoinClient client, HostService service) throws IOException {
+        HostFiles files = service.files();
+        var node = new NodeSetup(files, service, client.http());
+        JoinClient.Grant grant = null;
+        if (!files.isInstalled(Kind.CONTROL_PLANE, client.pin())) {
+            HostOptions.Identity self = host.identity(client.handshake().localAddress());
+            grant = client.redeem(self.name());
+            grant.requireNoMember(self);
+            node.write(
+                    self,
+                    grant.authority(),
+                    grant.addresses(),
+                    grant.region(),
+                    grant.statusToken());
+        }
+        ControlPlaneConfig config = node.config();
+        Credentials rootKey = Credentials.read(config.rootCredentials());
+        if (rootKey == null) {
+            rootKey = (grant != null ? grant : client.redeem(config.node())).key();
+        }
+        node.start(config);
+        var membership =
+                new Membership(
+                        new Remote(client.http(), client.nodes(), rootKey, config.region()),
+                        service.progress());
+        if (membership
+                .list()
+                .path("nodes")
+                .valueStream()
+                .noneMatch(each -> each.path("id").asString("").equals(config.node()))) {
+            membership.add(config.node(), NodeSetup.address(config));
+        }
+        node.awaitReady(config);
+        service.progress()
+                .done(
+                        "the node %s is ready, as one of %d"
+                                .formatted(config.node(), membership.size()));
+    }
+
+    private void joinWorker(JoinClient client, HostService service, @Nullable String balancerRange)
+            throws IOException {
+        var worker = new WorkerSetup(service.files(), service, client.http());
+        if (service.files().isInstalled(Kind.WORKER, client.pin())) {
+            worker.validateKey(client.nodes());
+            worker.validateBalancerRange(balancerRange);
+        } else {
+            WorkerSetup.requireKeepalived(balancerRange);
+            PinnedTrust.Handshake handshake = client.handshake();
+            HostOptions.Identity self = host.identity(handshake.localAddress());
+            worker.write(self, handshake.authority(), client.redeem(self.name()), balancerRange);
+        }
+        service.progress().done("the worker is registered as " + worker.start());
+    }
+}

@@ -1,0 +1,96 @@
+package io.gantry.launcher.host;
+
+import io.gantry.control.kernel.tls.JoinToken.Role;
+import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.options.RemoteOptions;
+import io.gantry.launcher.text.Durations;
+import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.ShortText;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/** Creates a join token. */
+@Command(
+        name = "token",
+        description = {
+            "Print a \"gantry join\" command with a new token.",
+            "Until it expires, the token joins any number of machines. A node's token is as powerful as the root key."
+        })
+public final class TokenCommand implements Callable<Integer> {
+    static final Duration DEFAULT_LIFETIME = Duration.ofHours(1);
+
+    @Mixin private final RemoteOptions remote = new RemoteOptions();
+
+    @Parameters(paramLabel = "ROLE", description = "node or worker")
+    private String role = "";
+
+    @Option(
+            names = "--expires",
+            paramLabel = "TIME",
+            converter = Durations.Span.class,
+            description = "how long it is valid; at most 30 days (default: 1h)")
+    private Duration lifetime = DEFAULT_LIFETIME;
+
+    @Override
+    public Integer call() {
+        Role chosen =
+                Stream.of(Role.values())
+                        .filter(each -> each.text().equalsIgnoreCase(role))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new Failure(
+                                                "A token is for a node or a worker, not for '%s'."
+                                                        .formatted(role)));
+        print(
+                remote.open(),
+                List.of(chosen),
+                ShortText.shortName(remote.cluster()),
+                lifetime,
+                null);
+        return 0;
+    }
+
+    static void print(
+            Remote remote,
+            List<Role> roles,
+            String cluster,
+            Duration lifetime,
+            @Nullable String balancerRange) {
+        for (Role role : roles) {
+            JsonNode reply =
+                    remote.api()
+                            .operate(
+                                    "create-join-token",
+                                    JsonNodeFactory.instance
+                                            .objectNode()
+                                            .put("role", role.text())
+                                            .put("cluster", cluster)
+                                            .put("seconds", lifetime.toSeconds()));
+            String nodes =
+                    reply.path("nodes")
+                            .valueStream()
+                            .map(JsonNode::asString)
+                            .collect(Collectors.joining(","));
+            System.out.printf(
+                    "To add a %s, run this on its machine as root, before %s:%n  gantry join %s --token %s%s%n%n",
+                    role.text(),
+                    reply.path("expiresAt").asString(),
+                    nodes,
+                    reply.path("token").asString(),
+                    role == Role.WORKER && balancerRange != null
+                            ? " --balancer-range " + balancerRange
+                            : "");
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.gantry.launcher.lifecycle;
+
+import io.gantry.launcher.admin.TlsCommand;
+import io.gantry.launcher.chaos.Healing;
+import io.gantry.launcher.client.Membership;
+import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.local.ClusterTables;
+import io.gantry.launcher.local.Exclusive;
+import io.gantry.launcher.local.Session;
+import io.gantry.launcher.options.ChoiceOptions;
+import io.gantry.launcher.options.EndpointOptions;
+import io.gantry.launcher.options.HomeOption;
+import io.gantry.launcher.text.Progress;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Shows what runs. */
+@Command(name = "status", description = "Show nodes, workers, services and tasks.")
+public final class StatusCommand implements Callable<Integer> {
+    @Mixin private final HomeOption home = new HomeOption();
+    @Mixin private final EndpointOptions endpoint = new EndpointOptions();
+    @Mixin private final ChoiceOptions choice = new ChoiceOptions();
+
+    @Override
+    public Integer call() {
+        Remote elsewhere = endpoint.open(home.layout(), choice);
+        if (elsewhere != null) {
+            Remote remote = choice.of(elsewhere);
+            System.out.print(
+                    new Membership(remote, new Progress(System.out)).table()
+                            + ClusterTables.clusters(remote.reader())
+                            + TlsCommand.warnings(remote));
+            return 0;
+        }
+        Session session = Session.open(home.layout());
+        var healing = new Healing(session);
+        if (healing.isNeeded()) {
+            // Whoever does faults holds the lock, so what is found without it was left behind.
+            Exclusive.tryRun(home.layout(), () -> healing.run(true).forEach(System.out::println));
+        }
+        System.out.print(new StatusReport(session, choice::of).text());
+        return 0;
+    }
+}

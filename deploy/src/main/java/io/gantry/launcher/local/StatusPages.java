@@ -1,0 +1,67 @@
+package io.gantry.launcher.local;
+
+import io.gantry.launcher.text.Failure;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The pages that nodes show to anyone. */
+public final class StatusPages {
+    private static final Duration LIMIT = Duration.ofSeconds(2);
+    private static final ObjectMapper MAPPER =
+            JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+
+    private final HttpClient http;
+
+    public StatusPages(HttpClient http) {
+        this.http = http;
+    }
+
+    /** Null of a node that does not answer. */
+    public @Nullable NodeStatus status(Member node) {
+        String page = text(node.url().resolve("/status"));
+        try {
+            return page == null ? null : MAPPER.readValue(page, NodeStatus.class);
+        } catch (JacksonException notOurs) {
+            throw new Failure(
+                    "%s answers, but not as a node of Gantry does.".formatted(node.url()), notOurs);
+        }
+    }
+
+    /** Whether the node knows a leader and has caught up. */
+    public boolean isReady(Member node) {
+        return text(node.url().resolve("/readyz")) != null;
+    }
+
+    /** The page, if there is one. */
+    public @Nullable String text(URI uri) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(LIMIT);
+        String token = System.getenv().getOrDefault("GANTRY_STATUS_TOKEN", "").strip();
+        boolean guarded = uri.getPath().equals("/status") || uri.getPath().equals("/metrics");
+        if (guarded && !token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
+        try {
+            var response = http.send(request.build(), BodyHandlers.ofString());
+            if (guarded && response.statusCode() == 401) {
+                throw new Failure(
+                        "%s requires the node's status-token; set GANTRY_STATUS_TOKEN to it."
+                                .formatted(uri));
+            }
+            return response.statusCode() == 200 ? response.body() : null;
+        } catch (IOException unreachable) {
+            return null;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new Failure("Interrupted.", interrupted);
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package io.gantry.launcher.planning;
+
+import io.gantry.common.config.Amount;
+import io.gantry.control.kernel.raft.Backup;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.launcher.text.Durations;
+import io.gantry.launcher.text.TerminalText;
+import io.gantry.simulator.forecast.BadQuestion;
+import io.gantry.simulator.forecast.Change;
+import io.gantry.simulator.forecast.Forecast;
+import io.gantry.simulator.forecast.Incident;
+import io.gantry.simulator.forecast.Machines;
+import io.gantry.simulator.forecast.Question;
+import io.gantry.simulator.forecast.Question.Programs;
+import io.gantry.simulator.forecast.Report;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What would become of an installation that exists. */
+final class ForecastOptions {
+    private static final int NOT_WHOLE = 1;
+    private static final int NOT_UNDERSTOOD = 2;
+
+    @Option(
+            names = "--from",
+            paramLabel = "SNAPSHOT",
+            description = "a file that \"gantry snapshot save\" wrote, or a node for itself")
+    private @Nullable Path snapshot;
+
+    @Option(
+            names = "--fail",
+            paramLabel = "MACHINES[@TIME]",
+            description = {
+                "machines that lose their power and never come back: zone=NAME, instance=ID or"
+                        + " attribute:NAME=VALUE; may be given several times",
+                "TIME, such as 5m, counts from the snapshot (default: 1m, for --drain and --deploy"
+                        + " too)"
+            })
+    private List<String> failures = new ArrayList<>();
+
+    @Option(
+            names = "--drain",
+            paramLabel = "MACHINES[@TIME]",
+            description = "machines that are drained; may be given several times")
+    private List<String> drains = new ArrayList<>();
+
+    @Option(
+            names = "--deploy",
+            paramLabel = "FILE[@TIME]",
+            description =
+                    "a request as --cli-input-json of \"aws ecs\" takes it, of update-service,"
+                            + " create-service or register-task-definition; after the latter all"
+                            + " services of the family are updated. May be given several times")
+    private List<String> deployments = new ArrayList<>();
+
+    @Option(
+            names = "--pull",
+            paramLabel = "TIME",
+            converter = Durations.Span.class,
+            description = "to pull an image that a machine does not have (default: 10s)")
+    private Duration pull = Duration.ofSeconds(10);
+
+    @Option(
+            names = "--start",
+            paramLabel = "TIME",
+            converter = Durations.Span.class,
+            description = "to start a container (default: 1s)")
+    private Duration start = Duration.ofSeconds(1);
+
+    @Option(
+            names = "--healthy",
+            paramLabel = "TIME",
+            converter = Durations.Span.class,
+            description = "until health checks succeed, where there are any (default: 30s)")
+    private Duration healthy = Duration.ofSeconds(30);
+
+    @Option(
+            names = "--missing",
+            paramLabel = "IMAGE",
+            description = "an image that cannot be pulled; may be given several times")
+    private List<String> missing = new ArrayList<>();
+
+    @Option(names = "--json", description = "print the report as JSON; --trace goes to stderr")
+    private boolean json;
+
+    /** Whether any of them is given that only means something for an installation. */
+    boolean areGiven() {
+        return snapshot != null
+                || json
+                || !(failures.isEmpty()
+                        && drains.isEmpty()
+                        && deployments.isEmpty()
+                        && missing.isEmpty());
+    }
+
+    /**
+     * Makes a forecast and prints it.
+     *
+     * @param nodes of the control plane; 0 for one
+     * @param minutes at most; null for half an hour
+     * @return the exit code: whether all is whole in the end
+     */
+    int forecast(long seed, int nodes, @Nullable Integer minutes, boolean trace) {
+        try {
+            ClusterState state = state();
+            var question =
+                    new Question(
+                            seed,
+                            Math.max(1, nodes),
+                            Duration.ofMinutes(minutes == null ? 30 : minutes),
+                            new Programs(pull, start, healthy, Set.copyOf(missing)),
+                            incidents());
+            Consumer<String> diary = json ? System.err::println : System.out::println;
+            Report report =
+                    new Forecast(
+                                    state,
+                                    question,
+                                    trace
+                                            ? line -> diary.accept(TerminalText.line(line))
+                                            : line -> {})
+                            .run();
+            System.out.print(
+                    json
+                            ? TerminalText.lines(
+                                            JsonMapper.shared()
+                                                    .writerWithDefaultPrettyPrinter()
+                                                    .writeValueAsString(report))
+                                    + System.lineSeparator()
+                            : ForecastText.of(report));
+            return report.whole() ? 0 : NOT_WHOLE;
+        } catch (BadQuestion wrong) {
+            System.err.println(wrong.getMessage());
+            return NOT_UNDERSTOOD;
+        } catch (IOException unreadable) {
+            System.err.println("This cannot be simulated: " + unreadable.getMessage());
+            return NOT_UNDERSTOOD;
+        }
+    }
+
+    /** Without what other regions and accounts have, whose machines are others. */
+    private ClusterState state() throws IOException {
+        Path file = snapshot;
+        if (file == null) {
+            throw new IOException(
+                    "--from is missing. Save a snapshot first: gantry snapshot save FILE");
+        }
+        ClusterState state = ClusterState.of(Backup.read(file));
+        int others = state.state().regions().size();
+        if (others > 0) {
+            System.err.println(
+                    "The snapshot has %d more regions or accounts, which are left out."
+                            .formatted(others));
+        }
+        return ClusterState.of(state.state().homeOnly());
+    }
+
+    private List<Incident> incidents() throws IOException {
+        var incidents = new ArrayList<Incident>();
+        for (String given : failures) {
+            var when = When.of(given);
+            incidents.add(new Incident.Loss(when.at(), Machines.parse(when.what())));
+        }
+        for (String given : drains) {
+            var when = When.of(given);
+            incidents.add(new Incident.Drain(when.at(), Machines.parse(when.what())));
+        }
+        for (String given : deployments) {
+            var when = When.of(given);
+            Path file = Path.of(when.what());
+            if (!Files.isRegularFile(file)) {
+                throw new IOException("there is no file " + file);
+            }
+            Change change = Change.parse(file.toString(), Files.readAllBytes(file));
+            incidents.add(new Incident.Deployment(when.at(), change));
+        }
+        return incidents;
+    }
+
+    /** Something that has a time after an at sign, or happens after a minute. */
+    record When(String what, Duration at) {
+
+        static When of(String given) {
+            int sign = given.lastIndexOf('@');
+            Duration at = sign < 0 ? null : Amount.duration(given.substring(sign + 1));
+            return at == null
+                    ? new When(given, Duration.ofMinutes(1))
+                    : new When(given.substring(0, sign), at);
+        }
+    }
+}

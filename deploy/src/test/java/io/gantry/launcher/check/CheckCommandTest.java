@@ -1,0 +1,170 @@
+package io.gantry.launcher.check;
+
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import tools.jackson.databind.json.JsonMapper;
+
+class CheckCommandTest {
+    private static final String DEFINITION =
+            """
+            {"family": "web", "networkMode": "awsvpc", "requiresCompatibilities": ["FARGATE"], "cpu": "256", "memory": "512",
+             "containerDefinitions": [{"name": "web", "image": "nginx", "portMappings": [{"containerPort": 80}]}]%s}
+            """;
+
+    @TempDir Path directory;
+    private final StringWriter output = new StringWriter();
+
+    private int check(String... arguments) {
+        output.getBuffer().setLength(0);
+        var writer = new PrintWriter(output);
+        return new CommandLine(new CheckCommand()).setOut(writer).setErr(writer).execute(arguments);
+    }
+
+    private String file(String name, String text) throws IOException {
+        return Files.writeString(directory.resolve(name), text).toString();
+    }
+
+    private List<String> findings() {
+        return JsonMapper.shared().readTree(output.toString()).findParents("verdict").stream()
+                .map(
+                        each ->
+                                String.join(
+                                                " ",
+                                                each.get("verdict").asString(),
+                                                each.get("subject").asString(),
+                                                each.get("detail").asString())
+                                        .strip())
+                .toList();
+    }
+
+    @Test
+    void aDirectoryOfDefinitionsInTheFormsThatToolsSave() throws IOException {
+        String described =
+                "{\"tags\": [], \"taskDefinition\": %s}"
+                        .formatted(
+                                DEFINITION.formatted(
+                                        ", \"revision\": 3, \"registeredAt\": 1.5, \"ephemeralStorage\": {\"sizeInGiB\": 30}"));
+        Files.writeString(
+                directory.resolve("a.json"), '\uFEFF' + described.replace("\n", "\r\n"), UTF_16LE);
+        file(
+                "b.json",
+                "[{\"name\": \"web\", \"image\": \"nginx\", \"portMappings\": [], \"mountPoints\": [{\"sourceVolume\": \"v\", \"containerPath\": \"/v\"}]}]");
+        file("tsconfig.json", "{// not ours");
+
+        assertThat(check("--json", directory.toString())).isZero();
+        assertThat(findings())
+                .containsExactly(
+                        "runs web",
+                        "stored web ephemeralStorage: not enforced; tasks share the disk of their worker",
+                        "runs containers");
+    }
+
+    @Test
+    void namesEveryUnsupportedMemberAndWhatTheServerRejects() throws IOException {
+        assertThat(
+                        check(
+                                "--json",
+                                file(
+                                        "a.json",
+                                        DEFINITION.formatted(
+                                                ", \"proxyConfiguration\": {\"type\": \"APPMESH\"}, \"enableFaultInjection\": false, \"runtimePlatform\": {\"operatingSystemFamily\": \"WINDOWS_SERVER_2022_CORE\"}")),
+                                file(
+                                        "b.json",
+                                        DEFINITION
+                                                .formatted("")
+                                                .replace(
+                                                        "\"web\", \"network",
+                                                        "\"a b\", \"network"))))
+                .isOne();
+        assertThat(findings())
+                .containsExactly(
+                        "missing web proxyConfiguration is not supported",
+                        "missing web runtimePlatform.operatingSystemFamily WINDOWS_SERVER_2022_CORE is not supported",
+                        "missing a b Family contains invalid characters.");
+    }
+
+    @Test
+    void aTemplateCountsTheResourcesThatItsParametersSelect() throws IOException {
+        String template =
+                file(
+                        "stack.yaml",
+                        """
+                Parameters: {Database: {Type: String, Default: none}, Image: {Type: String}}
+                Conditions: {Rds: !Equals [!Ref Database, rds]}
+                Resources:
+                  Db: {Type: AWS::RDS::DBInstance, Condition: Rds}
+                  Logs: {Type: AWS::Logs::LogGroup}
+                  Task:
+                    Type: AWS::ECS::TaskDefinition
+                    Properties:
+                      ContainerDefinitions: [{Name: web, Image: !Ref Image, Memory: 128}]
+                """);
+
+        assertThat(check("--json", template)).isZero();
+        assertThat(findings()).containsExactly("runs Logs", "runs Task");
+        assertThat(check(template, "--parameter", "Database=rds")).isOne();
+        assertThat(output.toString())
+                .contains(
+                        "missing  Db (AWS::RDS::DBInstance)",
+                        "Move it to a stack on AWS",
+                        "2 run, 0 only stored, 1 missing.");
+        assertThat(check(template, "--parameter", "Typo=rds")).isEqualTo(2);
+        assertThat(output.toString()).contains("No template has the parameters [Typo]");
+    }
+
+    @Test
+    void aPlanWithModulesAndDataSources() throws IOException {
+        String plan =
+                file(
+                        "plan.json",
+                        """
+                {"format_version": "1.2", "terraform_version": "1.9.0",
+                 "prior_state": {"values": {"root_module": {"resources": [
+                   {"address": "data.aws_ami.a", "mode": "data", "type": "aws_ami"},
+                   {"address": "aws_sqs_queue.destroyed", "mode": "managed", "type": "aws_sqs_queue"}]}}},
+                 "planned_values": {"root_module": {
+                   "resources": [
+                     {"address": "random_id.a", "mode": "managed", "type": "random_id"},
+                     {"address": "aws_alb.a", "mode": "managed", "type": "aws_alb"}],
+                   "child_modules": [{"resources": [
+                     {"address": "module.m.aws_db_instance.a", "mode": "managed", "type": "aws_db_instance", "values": {"password": "secret"}},
+                     {"address": "module.m.late", "mode": "managed", "type": "aws_ecs_task_definition", "values": {"proxy_configuration": []}},
+                     {"address": "module.m.empty", "mode": "managed", "type": "aws_ecs_task_definition", "values": {"container_definitions": "[]"}},
+                     {"address": "module.m.service", "mode": "managed", "type": "aws_ecs_service", "values": {"load_balancer": [{"elb_name": "a"}]}}]}]}}}
+                """);
+
+        assertThat(check("--json", plan)).isOne();
+        assertThat(findings())
+                .containsExactly(
+                        "missing data.aws_ami.a",
+                        "runs aws_alb.a",
+                        "missing module.m.aws_db_instance.a",
+                        "runs module.m.late partly checked, since some values are known only at deployment",
+                        "missing module.m.empty Container list cannot be empty.",
+                        "missing module.m.service loadBalancers.loadBalancerName is not supported");
+    }
+
+    @Test
+    void aFileThatCannotBeCheckedNamesTheCause() throws IOException {
+        assertThat(check(directory.toString(), directory.resolve("absent").toString()))
+                .isEqualTo(2);
+        assertThat(output.toString())
+                .contains("has no file that is a task definition", "absent: does not exist");
+
+        file("cut.json", DEFINITION.formatted(","));
+        file("escape.yaml", "Resources: {A: {Type: \"AWS::A::\\e[2J\"}}");
+        assertThat(check(directory.toString())).isEqualTo(2);
+        assertThat(output.toString())
+                .contains("cut.json: JSON not well-formed. (line 2", "AWS::A::\\u001b[2J");
+    }
+}

@@ -1,0 +1,197 @@
+package io.gantry.launcher.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gantry.common.config.Settings;
+import io.gantry.common.net.TestPorts;
+import io.gantry.control.ControlPlane;
+import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.kernel.tls.CertificateAuthority;
+import io.gantry.control.kernel.tls.JoinToken;
+import io.gantry.control.kernel.tls.TlsFiles;
+import io.gantry.control.kernel.tls.TlsMode;
+import io.gantry.launcher.client.Credentials;
+import io.gantry.launcher.client.PinnedTrust;
+import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.local.HostFiles;
+import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.text.Patience;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/** Join tokens against a node in this process. */
+class JoinClientTest {
+    private static final CertificateAuthority AUTHORITY =
+            CertificateAuthority.generate(Instant.parse("2026-01-01T00:00:00Z"));
+    private static final String ADDRESS = "127.0.0.1:" + TestPorts.reserve(3);
+
+    @TempDir static Path data;
+    private static ControlPlane node;
+    private static Remote root;
+
+    @BeforeAll
+    static void start() throws IOException {
+        TlsFiles.in(data).write(AUTHORITY);
+        TlsFiles.in(data).write(TlsMode.REQUIRE);
+        node =
+                ControlPlane.start(
+                        ControlPlaneConfig.from(
+                                Settings.of(
+                                        null,
+                                        Map.of(
+                                                "GANTRY_NODE_ID",
+                                                "n1",
+                                                "GANTRY_DATA_DIR",
+                                                data.toString(),
+                                                "GANTRY_PEERS",
+                                                "n1=" + ADDRESS))));
+        Credentials key =
+                Patience.await(
+                        Duration.ofMinutes(1),
+                        () -> Credentials.read(data.resolve("root-credentials")));
+        root =
+                new Remote(
+                        new PinnedTrust(JoinToken.pinOf(AUTHORITY.certificate())).client(),
+                        List.of(NodeSetup.url(ADDRESS)),
+                        key,
+                        "us-east-1");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static String token(Remote remote, String role, long seconds) {
+        return remote.api()
+                .operate(
+                        "create-join-token",
+                        JsonNodeFactory.instance
+                                .objectNode()
+                                .put("role", role)
+                                .put("seconds", seconds))
+                .path("token")
+                .asString();
+    }
+
+    private static JoinClient client(String token) {
+        return new JoinClient(JoinToken.parse(token), List.of(ADDRESS));
+    }
+
+    @Test
+    void aNodeGetsTheAuthorityAndTheTokenIsNotStored() throws IOException {
+        String token = token(root, "node", 60);
+        JoinClient.Grant grant = client(token).redeem("n2");
+        assertThat(grant.authority().toSecretPem()).isEqualTo(AUTHORITY.toSecretPem());
+        assertThat(grant.addresses()).containsExactly(ADDRESS);
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(
+                                Files.readString(file, StandardCharsets.ISO_8859_1)
+                                        .contains(token.split("\\.", -1)[1]))
+                        .as("%s", file)
+                        .isFalse();
+            }
+        }
+    }
+
+    @Test
+    void aWorkerGetsOnlyAKeyOfItsOwn() {
+        String token = token(root, "worker", 60);
+        JoinClient.Grant grant = client(token).redeem("w1");
+        assertThat(grant.reply().toString())
+                .doesNotContain("PRIVATE KEY", root.credentials().secret());
+        assertThatThrownBy(() -> token(root.with(grant.key()), "node", 60))
+                .hasMessageContaining("AccessDenied");
+        assertThatThrownBy(() -> client(token.replace("worker", "node")).redeem("n2"))
+                .hasMessageContaining("cannot join a node");
+    }
+
+    @Test
+    void aJoinIsAuditedWithoutItsSecrets() {
+        String token = token(root, "worker", 60);
+        JoinClient.Grant grant = client(token).redeem("audited");
+        String record = Patience.await(Duration.ofMinutes(1), () -> auditRecord("audited"));
+        assertThat(record)
+                .contains("\"type\":\"JoinToken\"")
+                .doesNotContain(token, grant.key().secret());
+    }
+
+    private static String auditRecord(String word) {
+        try (var records =
+                new BufferedReader(
+                        new InputStreamReader(
+                                root.api().stream("audit", JsonNodeFactory.instance.objectNode()),
+                                StandardCharsets.UTF_8))) {
+            return records.lines().filter(line -> line.contains(word)).findFirst().orElse(null);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    @Test
+    void expiredAndUnknownTokensAreRejected() {
+        String token = token(root, "worker", 1);
+        Instant expiry = Instant.now().plusSeconds(1);
+        Patience.await(Duration.ofMinutes(1), () -> Instant.now().isAfter(expiry) ? expiry : null);
+        assertThatThrownBy(() -> client(token).redeem("w2")).hasMessageContaining("expired at");
+        token(root, "worker", 60);
+        assertThatThrownBy(() -> client(token).redeem("w2"))
+                .hasMessageContaining("has expired or is not valid");
+        assertThatThrownBy(() -> token(root, "worker", 31 * 86_400))
+                .hasMessageContaining("30 days");
+    }
+
+    @Test
+    void aNodeOfAnotherAuthorityIsNotTrusted() {
+        String token = token(root, "node", 60);
+        assertThat(client(token).handshake().authority()).isEqualTo(AUTHORITY.certificate());
+        String other = token.substring(0, token.lastIndexOf('.') + 1) + "0".repeat(64);
+        assertThatThrownBy(() -> client(other).handshake())
+                .hasMessageContaining("another authority");
+    }
+
+    @Test
+    void copyingMayAddWhiteSpaceButNotLoseCharacters() {
+        String token = "node." + "a".repeat(32) + '.' + "b".repeat(64);
+        assertThat(JoinToken.parse("\uFEFF " + token.replace(".b", ".\r\n  b") + "\u00a0").text())
+                .isEqualTo(token);
+        for (int length = 0; length < token.length(); length++) {
+            String cut = token.substring(0, length);
+            assertThatThrownBy(() -> JoinToken.parse(cut)).hasMessageContaining("incomplete");
+        }
+    }
+
+    @Test
+    void filesOfAnExistingInstallationAreRejected(@TempDir Path machine) throws IOException {
+        var files = new HostFiles(machine);
+        String pin = JoinToken.pinOf(AUTHORITY.certificate());
+        assertThat(files.isInstalled(Kind.WORKER, pin)).isFalse();
+        HostFiles.write(machine.resolve("var/lib/gantry/worker/journal"), "", HostFiles.PRIVATE);
+        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, pin))
+                .hasMessageContaining("var/lib/gantry/worker belongs");
+        HostFiles.write(machine.resolve("etc/gantry/worker.yaml"), "", HostFiles.PRIVATE);
+        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, pin))
+                .hasMessageContaining("worker.yaml belongs");
+        files.writeAuthority(AUTHORITY.certificate());
+        assertThat(files.isInstalled(Kind.WORKER, pin)).isTrue();
+        assertThatThrownBy(() -> files.isInstalled(Kind.WORKER, "0".repeat(64)))
+                .hasMessageContaining("ca.pem belongs");
+    }
+}
