@@ -3,7 +3,7 @@ package io.gantry.simulator.log;
 import io.gantry.common.time.Timers;
 import io.gantry.control.kernel.log.CommandLog.Committed;
 import io.gantry.control.kernel.log.LogUnavailable;
-import io.gantry.control.kernel.raft.ReplicatedState.Batch;
+import io.gantry.control.kernel.raft.codec.Batch;
 import io.gantry.control.kernel.raft.codec.LogCodec;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;

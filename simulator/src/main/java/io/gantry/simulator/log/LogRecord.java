@@ -1,6 +1,6 @@
 package io.gantry.simulator.log;
 
-import io.gantry.control.kernel.raft.ReplicatedState.Batch;
+import io.gantry.control.kernel.raft.codec.Batch;
 import io.gantry.control.kernel.raft.codec.LogCodec;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

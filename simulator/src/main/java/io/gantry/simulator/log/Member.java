@@ -1,7 +1,7 @@
 package io.gantry.simulator.log;
 
 import io.gantry.common.time.Timers;
-import io.gantry.control.kernel.raft.ReplicatedState.Batch;
+import io.gantry.control.kernel.raft.codec.Batch;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.simulator.log.Message.Append;
 import io.gantry.simulator.log.Message.Appended;

@@ -2,6 +2,7 @@ package io.gantry.control.kernel.raft;
 
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.raft.codec.Release;
+import io.gantry.control.kernel.raft.snapshot.SnapshotTaker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -126,6 +127,10 @@ public record RaftConfig(
 
         /** Enough for a few files of the log and a snapshot. */
         public static final long USUAL_FREE_BYTES = 64L * MIB;
+
+        public SnapshotTaker.Thresholds snapshotThresholds() {
+            return new SnapshotTaker.Thresholds(snapshotEntries, snapshotBytes, snapshotAge);
+        }
 
         /** With usual bounds of what a snapshot leaves to the log. */
         public Limits(

@@ -86,7 +86,7 @@ public final class ReplicaStateMachine extends BaseStateMachine {
         this.founders = new FounderFiles(seed.directory());
         this.applied = applied;
         this.events = events;
-        this.taker = new SnapshotTaker(snapshots, limits, clock);
+        this.taker = new SnapshotTaker(snapshots, limits.snapshotThresholds(), clock);
     }
 
     /** What the node around this must know. Called on threads of Ratis that must not be held. */

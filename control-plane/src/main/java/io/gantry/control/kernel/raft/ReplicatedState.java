@@ -2,6 +2,7 @@ package io.gantry.control.kernel.raft;
 
 import io.gantry.control.kernel.log.ApplyListener;
 import io.gantry.control.kernel.log.Replica.Listener;
+import io.gantry.control.kernel.raft.codec.Batch;
 import io.gantry.control.kernel.raft.codec.DeduplicationTable;
 import io.gantry.control.kernel.raft.codec.LogCodec;
 import io.gantry.control.kernel.raft.codec.Release;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -49,14 +49,6 @@ public final class ReplicatedState {
         this.release = release;
         this.transition = transition;
     }
-
-    /**
-     * By which a batch is known again when it is offered more than once.
-     *
-     * @param carrier who brings it, one batch at a time
-     * @param call number of the batch; later ones have greater numbers
-     */
-    public record Batch(UUID carrier, long call) {}
 
     /**
      * What became of an entry.

@@ -1,7 +1,6 @@
 package io.gantry.control.kernel.raft.codec;
 
 import io.gantry.common.table.SortedTable;
-import io.gantry.control.kernel.raft.ReplicatedState.Batch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;

@@ -1,7 +1,6 @@
 package io.gantry.control.kernel.raft.snapshot;
 
 import io.gantry.common.time.Clock;
-import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.codec.DeduplicationTable;
 import io.gantry.control.kernel.state.State;
 import java.io.IOException;
@@ -30,7 +29,7 @@ public final class SnapshotTaker implements AutoCloseable {
     private static final double USUAL_BYTES_OF_A_ROW = 300;
 
     private final SnapshotStore store;
-    private final Limits limits;
+    private final Thresholds thresholds;
     private final Clock clock;
     private final ExecutorService writer =
             Executors.newSingleThreadExecutor(
@@ -45,9 +44,9 @@ public final class SnapshotTaker implements AutoCloseable {
     private long begunBytes;
     private long begunNanos;
 
-    public SnapshotTaker(SnapshotStore store, Limits limits, Clock clock) {
+    public SnapshotTaker(SnapshotStore store, Thresholds thresholds, Clock clock) {
         this.store = store;
-        this.limits = limits;
+        this.thresholds = thresholds;
         this.clock = clock;
         this.begunNanos = clock.nanoTime();
     }
@@ -113,15 +112,15 @@ public final class SnapshotTaker implements AutoCloseable {
             return clock.nanoTime() - retryNanos >= 0;
         }
         long logged = bytes - begunBytes;
-        boolean isMuch = entries >= limits.snapshotEntries() || logged >= limits.snapshotBytes();
+        boolean isMuch = entries >= thresholds.entries() || logged >= thresholds.bytes();
         return (isMuch && pays(state, logged))
-                || clock.nanoTime() - begunNanos >= limits.snapshotAge().toNanos();
+                || clock.nanoTime() - begunNanos >= thresholds.age().toNanos();
     }
 
     /** It writes everything anew: where that is much, it should be no more than the log was. */
     private boolean pays(State state, long logged) {
         double expected = rows(state) * bytesOfARow;
-        return expected < limits.snapshotBytes() || logged >= expected;
+        return expected < thresholds.bytes() || logged >= expected;
     }
 
     private void write(TermIndex at, State state, DeduplicationTable deliveries) {
@@ -151,4 +150,7 @@ public final class SnapshotTaker implements AutoCloseable {
     public void close() {
         writer.shutdown();
     }
+
+    /** The log's growth, or the time, after which a snapshot is due. */
+    public record Thresholds(int entries, long bytes, Duration age) {}
 }

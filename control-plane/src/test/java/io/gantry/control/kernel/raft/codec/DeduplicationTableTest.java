@@ -7,7 +7,6 @@ import io.gantry.common.time.VirtualTime;
 import io.gantry.control.kernel.raft.AppliedIndex;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.raft.ReplicaStateMachine;
-import io.gantry.control.kernel.raft.ReplicatedState;
 import io.gantry.control.kernel.raft.Seed;
 import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
 import io.gantry.control.kernel.state.Command;
@@ -86,7 +85,7 @@ class DeduplicationTableTest {
                 .build();
     }
 
-    private static ReplicatedState.Batch call(ClientId from, long call) {
+    private static Batch call(ClientId from, long call) {
         return DeduplicationTable.batch(batch(from, call, 0, FOUND));
     }
 
