@@ -1,6 +1,7 @@
 package io.gantry.common.config;
 
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ public final class Yaml {
     private static final Set<String> NULLS = Set.of("~", "null", "Null", "NULL");
 
     private final String source;
+    private final IdentityHashMap<Map<?, ?>, Map<String, Integer>> lines = new IdentityHashMap<>();
     private int values;
 
     private Yaml(String source) {
@@ -40,11 +42,38 @@ public final class Yaml {
 
     /** The one document in the text, or null; {@code source} names the text in messages. */
     public static @Nullable Object parse(String source, String text) throws MalformedTextException {
+        return parseWithLines(source, text).root();
+    }
+
+    /** A parsed document that knows the lines of its keys. */
+    public static final class Document {
+        private final @Nullable Object root;
+        private final IdentityHashMap<Map<?, ?>, Map<String, Integer>> lines;
+
+        private Document(@Nullable Object root, Yaml parser) {
+            this.root = root;
+            this.lines = parser.lines;
+        }
+
+        public @Nullable Object root() {
+            return root;
+        }
+
+        /** The line of a key in one of the document's maps; if it is absent, the map's first. */
+        public int line(Map<?, ?> map, String key) {
+            Map<String, Integer> keys = lines.getOrDefault(map, Map.of());
+            return keys.getOrDefault(key, keys.values().stream().findFirst().orElse(1));
+        }
+    }
+
+    public static Document parseWithLines(String source, String text)
+            throws MalformedTextException {
         String spaced = text.replace("\uFEFF", "").replace('\u00A0', ' ');
         // JSON may have tabs between its tokens, and none inside them.
         boolean json = spaced.stripLeading().startsWith("{");
         try {
-            return new Yaml(source).document(json ? spaced.replace('\t', ' ') : spaced);
+            var parser = new Yaml(source);
+            return new Document(parser.document(json ? spaced.replace('\t', ' ') : spaced), parser);
         } catch (MarkedYamlEngineException malformed) {
             // The exception's own message quotes the line, which may hold a secret.
             String line =
@@ -105,6 +134,8 @@ public final class Yaml {
     private Map<String, @Nullable Object> map(MappingNode mapping, int depth)
             throws MalformedTextException {
         var map = new LinkedHashMap<String, @Nullable Object>();
+        var keyLines = new LinkedHashMap<String, Integer>();
+        lines.put(map, keyLines);
         for (NodeTuple entry : mapping.getValue()) {
             if (!(value(entry.getKeyNode(), depth + 1) instanceof String key)) {
                 throw rejected(entry.getKeyNode(), "has a key that is not a name");
@@ -112,6 +143,9 @@ public final class Yaml {
             if (map.containsKey(key)) {
                 throw rejected(entry.getKeyNode(), "has " + key + " twice");
             }
+            entry.getKeyNode()
+                    .getStartMark()
+                    .ifPresent(mark -> keyLines.put(key, mark.getLine() + 1));
             map.put(key, value(entry.getValueNode(), depth + 1));
         }
         return map;

@@ -1,0 +1,49 @@
+package io.gantry.launcher.lab.fault;
+
+import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.local.Session;
+import io.gantry.launcher.text.Failure;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.Task;
+
+/**
+ * Where an experiment runs.
+ *
+ * @param service the experiment's service, which is the default target of faults
+ * @param local null unless the installation is on this machine
+ */
+public record Environment(
+        Remote remote, String cluster, @Nullable String service, @Nullable Session local) {
+    /** The service that a fault names, or else the experiment's. */
+    public String serviceOr(@Nullable String named) {
+        String chosen = named != null ? named : service;
+        if (chosen == null) {
+            throw new Failure("Name a service, in the fault or at the top of the file.");
+        }
+        return chosen;
+    }
+
+    /** At least one, sorted by ARN. */
+    public List<Task> runningTasks(String serviceName) {
+        List<Task> tasks =
+                remote.reader().tasks(cluster, serviceName).stream()
+                        .filter(task -> "RUNNING".equals(task.lastStatus()))
+                        .sorted(Comparator.comparing(Task::taskArn))
+                        .toList();
+        if (tasks.isEmpty()) {
+            throw new Failure("Service %s has no running task.".formatted(serviceName));
+        }
+        return tasks;
+    }
+
+    /** The installation of this machine, for faults that the API cannot inject. */
+    public Session requireLocal() {
+        if (local == null) {
+            throw new Failure(
+                    "This fault needs the workers on this machine, in an installation of \"gantry up\".");
+        }
+        return local;
+    }
+}
