@@ -19,6 +19,7 @@ import io.gantry.launcher.chaos.RequestFaultsCommand;
 import io.gantry.launcher.check.CheckCommand;
 import io.gantry.launcher.client.Explanation;
 import io.gantry.launcher.export.ExportCommand;
+import io.gantry.launcher.host.EnvCommand;
 import io.gantry.launcher.host.InitCommand;
 import io.gantry.launcher.host.JoinCommand;
 import io.gantry.launcher.host.TokenCommand;
@@ -55,6 +56,7 @@ import picocli.CommandLine.ParseResult;
             InitCommand.class,
             JoinCommand.class,
             TokenCommand.class,
+            EnvCommand.class,
             StatusCommand.class,
             ConsoleCommand.class,
             TasksCommand.class,

@@ -35,7 +35,7 @@ public final class EndpointOptions {
                     "certificate authority to trust for https endpoints (default: $GANTRY_CA_FILE or $AWS_CA_BUNDLE)")
     private @Nullable Path caFile;
 
-    boolean isNamed() {
+    public boolean isNamed() {
         return !endpoints.isEmpty();
     }
 
@@ -59,19 +59,26 @@ public final class EndpointOptions {
         return new Remote(http, nodes, key(choice), chosenRegion());
     }
 
+    /** The CA file that the option or the environment names. */
+    public @Nullable Path caFile() {
+        return caFile(caFile);
+    }
+
+    private static @Nullable Path caFile(@Nullable Path named) {
+        return named != null
+                ? named
+                : Stream.of("GANTRY_CA_FILE", "AWS_CA_BUNDLE")
+                        .map(System::getenv)
+                        .filter(value -> value != null && !value.isBlank())
+                        .findFirst()
+                        .map(Path::of)
+                        .orElse(null);
+    }
+
     /** The authorities in a file, or in the one that the environment names. */
     public static CaBundle authorities(@Nullable Path named) {
-        Path file =
-                named != null
-                        ? named
-                        : Stream.of("GANTRY_CA_FILE", "AWS_CA_BUNDLE")
-                                .map(System::getenv)
-                                .filter(value -> value != null && !value.isBlank())
-                                .findFirst()
-                                .map(Path::of)
-                                .orElse(null);
         try {
-            return CaBundle.read(file);
+            return CaBundle.read(caFile(named));
         } catch (IOException invalid) {
             throw new Failure("The CA file " + invalid.getMessage() + '.', invalid);
         }
