@@ -126,7 +126,19 @@ unpack_postgresql() (
     if [ ! -e lib ]; then ln -s usr/lib lib; fi
 )
 
+# Builds the release that UpgradeIT starts from, once.
+install_old_release() {
+    local target=$GANTRY_TEST_TOOLS/release-0.1.0 log=$GANTRY_HOME/logs/old-release.log
+    if [ -x "$target/gantry" ]; then return; fi
+    printf 'Building release 0.1.0\n'
+    if ! scripts/build-old-release.sh "$target" >"$log" 2>&1; then
+        tail -n 5 -- "$log" >&2
+        setup_failed "Building release 0.1.0 failed, see $log."
+    fi
+}
+
 install_full_tools() {
+    install_old_release
     install_postgresql
     install_prometheus
     install_terraform 5.100.0

@@ -43,8 +43,13 @@ public record GantryScript(
 
     /** Calls it; fails if that takes minutes. */
     public Result run(String... arguments) throws IOException, InterruptedException {
+        return runScript(Path.of(System.getProperty("gantry.script")).normalize(), arguments);
+    }
+
+    /** Calls the script of another release. */
+    Result runScript(Path script, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("gantry.script")).normalize().toString());
+        command.add(script.toString());
         command.addAll(List.of(arguments));
         Path output = Files.createTempFile(directory, "output", ".txt");
         var builder =

@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# Builds release 0.1.0 from the repository's history, once, for UpgradeIT.
+# Usage: build-old-release.sh DIRECTORY, with JDK 25 in JAVA_HOME. The result is the release's
+# launcher script, DIRECTORY/gantry, and its program, DIRECTORY/distribution.
+set -euo pipefail
+
+commit=b6f47ad1064df0c833055f7899572c3e161979e5
+target=${1:?Usage: build-old-release.sh DIRECTORY}
+repository=$(dirname -- "${BASH_SOURCE[0]}")/..
+
+if [ -x "$target/gantry" ]; then exit; fi
+if ! git -C "$repository" cat-file -e "$commit^{commit}" 2>/dev/null; then
+    printf '%s\n' "Release 0.1.0 is commit $commit, which is not in this copy of the sources." \
+        'Use a clone with the whole history; "git fetch --unshallow" completes a shallow one.' >&2
+    exit 1
+fi
+
+mkdir -p -- "$target"
+sources=$(mktemp -d -- "$target/sources.XXXXXX")
+trap 'rm -rf -- "$sources"' EXIT
+git -C "$repository" archive "$commit" | tar -x -C "$sources"
+# Static analysis takes most of the build's time and does not change the program.
+sed -i -e '/-Xplugin:ErrorProne/d' -e '/<annotationProcessorPaths>/,/<\/annotationProcessorPaths>/d' "$sources/pom.xml"
+mvn -B -f "$sources/pom.xml" -Dmaven.test.skip -Dspotless.check.skip package
+rm -rf -- "$target/distribution"
+mv -- "$sources/deploy/target/gantry" "$target/distribution"
+mv -- "$sources/gantry" "$target/gantry"
