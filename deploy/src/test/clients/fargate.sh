@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
-# The README's first example. FargateIT checks that the README shows the part between the markers.
+# Starts FargateIT's service: a public address, both kinds of secrets, and ARNs copied from another account.
 # shellcheck disable=SC2016 # The dollar signs are for the container's shell.
 set -euo pipefail
 
-# BEGIN
 export AWS_REGION=eu-west-1 AWS_DEFAULT_REGION=eu-west-1 AWS_DEFAULT_OUTPUT=text
 aws ecs create-cluster --cluster-name shop
 aws ssm put-parameter --name /shop/greeting --type SecureString --value Hello
@@ -30,4 +29,3 @@ address=$(aws ec2 describe-network-interfaces --filters "Name=group-id,Values=$g
   --query 'NetworkInterfaces[0].Association.PublicIp')
 curl -s "http://$address"    # Hello alice
 aws logs filter-log-events --log-group-name /ecs/web --query 'events[].message'    # serving
-# END

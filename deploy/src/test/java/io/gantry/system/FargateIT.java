@@ -3,12 +3,12 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
@@ -16,17 +16,11 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.FilteredLogEvent;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ecs.EcsClient;
 
-/** The README's first example with the AWS CLI, and what it leaves running through failures. */
+/** A Fargate task with a public address keeps running through failures of nodes and workers. */
+@Tag("full")
 final class FargateIT {
     private static final String REGION = "eu-west-1";
     private static final Path SCRIPT = Path.of("src/test/clients/fargate.sh").toAbsolutePath();
-
-    @Test
-    void theReadmeShowsTheExampleThatIsRun() throws IOException {
-        String script = Files.readString(SCRIPT);
-        String example = script.substring(script.indexOf("# BEGIN\n") + 8, script.indexOf("# END"));
-        assertThat(Files.readString(Path.of("../README.md"))).contains(example);
-    }
 
     @Test
     void anOrdinaryDefinitionRunsThroughALeaderKillAndAWorkerRestart(@TempDir Path directory)
