@@ -3,21 +3,31 @@ import { useComputedColorScheme } from "@mantine/core";
 import { useElementSize } from "@mantine/hooks";
 import { useEffect, useRef } from "react";
 import uPlot from "uplot";
+import { elapsed } from "./format";
 
 const HEIGHT = 130;
 const COMPACT = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
 
-/** A vertical line at a time in seconds since the epoch. */
+const ELAPSED_TICKS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 21_600];
+
+/** The pixels beside the plot of a chart with a `duration`. */
+export const PLOT_MARGINS = { left: 56, right: 18 };
+
+/** A vertical line at a time, and a shaded band from there `until` another. */
 export interface Marker {
     at: number;
+    until?: number;
     color: string;
 }
 
 interface Props {
     label: string;
     unit: string;
+    /** In seconds since the epoch, unless there is a `duration`. */
     times: number[];
-    lines: { label: string; color: string; values: (number | null)[] }[];
+    /** Makes this the chart of a finished run: times count from 0, and each value holds until the next. */
+    duration?: number;
+    lines: { label: string; color: string; dashed?: boolean; values: (number | null)[] }[];
     markers: Marker[];
 }
 
@@ -26,9 +36,13 @@ function drawMarkers(plot: uPlot, markers: Marker[]) {
     ctx.save();
     ctx.setLineDash([4, 3]);
     ctx.lineWidth = devicePixelRatio;
-    for (const { at, color } of markers) {
+    for (const { at, until, color } of markers) {
         const x = plot.valToPos(at, "x", true);
         if (x < bbox.left) continue;
+        if (until !== undefined) {
+            ctx.fillStyle = `${color}22`;
+            ctx.fillRect(x, bbox.top, plot.valToPos(until, "x", true) - x, bbox.height);
+        }
         ctx.strokeStyle = color;
         ctx.beginPath();
         ctx.moveTo(Math.min(x, bbox.left + bbox.width), bbox.top);
@@ -46,7 +60,7 @@ function clock(plot: uPlot, ticks: number[]): string[] {
     return ticks.map((tick) => new Date(tick * 1000).toLocaleString(undefined, format));
 }
 
-/** A time series chart. Its legend shows the values at the cursor, or else the latest. */
+/** A time series chart. Its legend shows the values at the cursor, or else the latest of a live chart. */
 export function Chart(props: Props) {
     const { ref, width } = useElementSize<HTMLDivElement>();
     const dark = useComputedColorScheme() === "dark";
@@ -54,7 +68,8 @@ export function Chart(props: Props) {
     const latest = useRef(props);
     useEffect(() => {
         if (!ref.current || width === 0) return;
-        const { lines, unit } = latest.current;
+        const { lines, unit, duration } = latest.current;
+        const live = duration === undefined;
         const axis = {
             stroke: dark ? "#a6a9b0" : "#596069",
             font: "11px system-ui, sans-serif",
@@ -66,23 +81,44 @@ export function Chart(props: Props) {
             {
                 width,
                 height: HEIGHT,
-                padding: [8, 14, 0, 0],
+                padding: [8, live ? 14 : PLOT_MARGINS.right, 0, 0],
                 cursor: { y: false, drag: { x: false }, sync: { key: "metrics" } },
-                scales: { y: { range: (_plot, _min, max) => [0, Math.max((max ?? 0) * 1.15, 1)] } },
+                scales: {
+                    x: live ? {} : { time: false, range: [0, duration] },
+                    y: { range: (_plot, _min, max) => [0, Math.max((max ?? 0) * 1.15, 1)] },
+                },
                 axes: [
-                    { ...axis, size: 24, space: 60, values: clock },
-                    { ...axis, size: 42, space: 28, values: (_, ticks) => ticks.map(format) },
+                    {
+                        ...axis,
+                        size: 24,
+                        space: 60,
+                        ...(live
+                            ? { values: clock }
+                            : { incrs: ELAPSED_TICKS, values: (_, ticks) => ticks.map(elapsed) }),
+                    },
+                    {
+                        ...axis,
+                        size: live ? 42 : PLOT_MARGINS.left,
+                        space: 28,
+                        values: (_, ticks) => ticks.map(format),
+                    },
                 ],
                 series: [
                     {},
-                    ...lines.map(({ label, color }, i): uPlot.Series => ({
+                    ...lines.map(({ label, color, dashed }, i): uPlot.Series => ({
                         label,
                         stroke: color,
-                        fill: i === 0 ? `${color}22` : undefined,
+                        fill: live && i === 0 ? `${color}22` : undefined,
+                        dash: dashed ? [5, 4] : undefined,
+                        ...(!live && { paths: uPlot.paths.stepped?.({ align: 1, alignGaps: 1 }) }),
                         width: 1.5,
                         points: { show: false },
                         value: (self, value, series, index) =>
-                            format(index == null ? [...(self.data[series] ?? [])].findLast((v) => v != null) : value),
+                            format(
+                                live && index == null
+                                    ? [...(self.data[series] ?? [])].findLast((v) => v != null)
+                                    : value,
+                            ),
                     })),
                 ],
                 hooks: { draw: [(self) => drawMarkers(self, latest.current.markers)] },

@@ -7,7 +7,7 @@ const COLORS: [RegExp, string][] = [
     [/rollback|drain|stopping|deactivating|deprovisioning|insufficient|degraded/i, "orange"],
     [/pending|provisioning|activating|progress|initial|waiting|deploying|creating/i, "blue"],
     [
-        /^(running|active|healthy|ok|completed|(create|update)_complete|successful|succeeded|enabled|available|in-use|steady|leader|follower)$/i,
+        /^(running|active|healthy|ok|passed|completed|(create|update)_complete|successful|succeeded|enabled|available|in-use|steady|leader|follower)$/i,
         "green",
     ],
 ];

@@ -15,6 +15,12 @@ export function duration(seconds: number): string {
     return seconds < 172_800 ? `${Math.round(seconds / 3_600)} h` : `${Math.round(seconds / 86_400)} d`;
 }
 
+/** Minutes and seconds. */
+export function elapsed(seconds: number): string {
+    const whole = Math.round(seconds);
+    return `${Math.floor(whole / 60)}:${String(whole % 60).padStart(2, "0")}`;
+}
+
 /** Shortens the ids of tasks and container instances in a text. Their beginnings are times, and alike. */
 export function shortIds(text = ""): string {
     return text.replace(/\b[0-9a-f]{24}([0-9a-f]{8})\b/g, "…$1");

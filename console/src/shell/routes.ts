@@ -7,6 +7,7 @@ import {
     Container,
     DatabaseBackup,
     FileJson,
+    FlaskConical,
     FolderTree,
     Gauge,
     HardDrive,
@@ -46,6 +47,7 @@ export const NAVIGATION: Record<string, [label: string, path: string, icon: Luci
     Observe: [
         ["Logs", "/logs", TextSearch],
         ["Alarms", "/alarms", BellRing],
+        ["Experiments", "/experiments", FlaskConical],
         ["Audit log", "/audit", ScrollText],
     ],
     Secure: [
@@ -71,6 +73,8 @@ export const PAGES: Record<string, ComponentType> = {
     "/backups": lazy(() => import("../pages/backups/Backups")),
     "/buckets": lazy(() => import("../pages/buckets/Buckets")),
     "/buckets/:name": lazy(() => import("../pages/buckets/Bucket")),
+    "/experiments": lazy(() => import("../pages/experiments/Experiments")),
+    "/experiments/:run": lazy(() => import("../pages/experiments/Experiment")),
     "/file-systems": lazy(() => import("../pages/volumes/FileSystems")),
     "/repositories": lazy(() => import("../pages/repositories/Repositories")),
     "/repositories/:name": lazy(() => import("../pages/repositories/Repository")),
