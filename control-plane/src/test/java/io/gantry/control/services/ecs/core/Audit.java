@@ -21,7 +21,9 @@ import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.control.services.ecs.core.state.TaskSet;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.WorkerInZone;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -65,6 +67,7 @@ public final class Audit {
                                 .toList());
         state.workers().forEach((id, worker) -> check(state, worker));
         state.clusters().forEach((name, cluster) -> check(state, cluster));
+        state.clusters().forEach((name, _) -> checkZoneIndexes(state, name));
         state.services().forEach((key, service) -> check(state, service));
         ReleaseAudit.check(state);
         JobAudit.check(state);
@@ -75,6 +78,34 @@ public final class Audit {
         tasks.forEach(Audit::check);
         checkDefinitions(state, tasks);
         state.state().get(FaultState.TABLE).forEach((id, fault) -> check(state, fault));
+    }
+
+    /** A search that matches nothing visits each indexed worker. */
+    private static void checkZoneIndexes(ClusterState state, String cluster) {
+        for (String launchType : List.of("EC2", "FARGATE")) {
+            var expected = new HashSet<Worker>();
+            state.eachWorkerFor(cluster, launchType, expected::add);
+            expected.removeIf(
+                    worker ->
+                            worker.status() != Worker.Status.ACTIVE
+                                    || worker.lost()
+                                    || !worker.attributes().containsKey("ecs.availability-zone"));
+            var visited = new HashSet<Worker>();
+            WorkerInZone.zones(
+                    state,
+                    cluster,
+                    launchType,
+                    worker -> {
+                        visited.add(worker);
+                        return false;
+                    });
+            assertThat(visited).isEqualTo(expected);
+            assertThat(WorkerInZone.zones(state, cluster, launchType, _ -> true))
+                    .isEqualTo(
+                            expected.stream()
+                                    .map(worker -> worker.attributes().get("ecs.availability-zone"))
+                                    .collect(toSet()));
+        }
     }
 
     /** What something may still be made of is there, deleted or not. */

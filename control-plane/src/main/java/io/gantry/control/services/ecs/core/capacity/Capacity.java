@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.core.capacity;
 import io.gantry.control.services.autoscaling.core.Machine;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.WorkerInZone;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ public record Capacity(String launchType, @Nullable String provider, @Nullable S
     public static final String TYPE_ATTRIBUTE = "gantry.capacity-type";
 
     /** The attribute of a worker's zone. */
-    public static final String ZONE_ATTRIBUTE = "ecs.availability-zone";
+    public static final String ZONE_ATTRIBUTE = WorkerInZone.ATTRIBUTE;
 
     private static final String SPOT = "spot";
 

@@ -11,6 +11,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.WorkerInZone;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -113,22 +114,12 @@ public final class ZoneBalance {
             Capacity part,
             int room) {
         var usable = new TreeMap<String, Integer>();
-        // A service is looked at whenever one of its tasks changes, so this is for ten thousands of
-        // workers in a few zones.
-        state.eachWorkerFor(
-                census.service().key().cluster(),
-                part.launchType(),
-                worker -> {
-                    String zone = zone(worker);
-                    if (zone != null
-                            && !usable.containsKey(zone)
-                            && worker.status() == Worker.Status.ACTIVE
-                            && worker.connected()
-                            && part.has(worker)
-                            && suits.test(worker)) {
-                        usable.put(zone, 0);
-                    }
-                });
+        WorkerInZone.zones(
+                        state,
+                        census.service().key().cluster(),
+                        part.launchType(),
+                        worker -> worker.connected() && part.has(worker) && suits.test(worker))
+                .forEach(zone -> usable.put(zone, 0));
         var tasks = new TreeMap<>(usable);
         census.sound().stream()
                 .filter(task -> Capacity.of(task).equals(part))

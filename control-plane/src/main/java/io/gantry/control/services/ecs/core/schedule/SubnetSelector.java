@@ -7,10 +7,10 @@ import io.gantry.control.services.ecs.core.schedule.Refusal.Reason;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.WorkerInZone;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,22 +119,14 @@ public final class SubnetSelector {
 
     private Set<String> zonesWithWorkers() {
         if (zonesWithWorkers == null) {
-            var zones = new HashSet<String>();
-            state.eachWorkerFor(
-                    cluster,
-                    capacity.launchType(),
-                    worker -> {
-                        String zone = zone(worker);
-                        if (zone != null
-                                && !zones.contains(zone)
-                                && worker.status() == Worker.Status.ACTIVE
-                                && !worker.lost()
-                                && worker.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)
-                                && capacity.has(worker)) {
-                            zones.add(zone);
-                        }
-                    });
-            zonesWithWorkers = zones;
+            zonesWithWorkers =
+                    WorkerInZone.zones(
+                            state,
+                            cluster,
+                            capacity.launchType(),
+                            worker ->
+                                    worker.attributes().containsKey(VpcNetwork.MODE_ATTRIBUTE)
+                                            && capacity.has(worker));
         }
         return zonesWithWorkers;
     }

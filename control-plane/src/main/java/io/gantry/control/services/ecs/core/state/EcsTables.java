@@ -59,6 +59,10 @@ public final class EcsTables {
     public static final Table<WorkerOf, Present> WORKERS_BY_CLUSTER =
             WORKERS.index(
                     "workersByCluster", worker -> new WorkerOf(worker.cluster(), worker.id()));
+    static final Table<WorkerInZone, Present> WORKERS_BY_ZONE =
+            WORKERS.index("workersByZone", WorkerInZone::ofCluster);
+    static final Table<WorkerInZone, Present> POOL_BY_ZONE =
+            WORKERS.index("poolByZone", WorkerInZone::ofPool);
     public static final Table<ServiceKey, Present> DAEMONS =
             SERVICES.index(
                     "daemons",

@@ -68,7 +68,7 @@ final class AttributeEdits {
                 (id, attributes) -> {
                     Worker worker = edit.worker(id);
                     if (!worker.attributes().equals(attributes)) {
-                        edit.workerRows().put(id, worker.having(attributes));
+                        edit.putWorker(worker.having(attributes));
                         edit.touch(id);
                         edit.fleet().changed(worker);
                     }

@@ -35,7 +35,7 @@ final class DrainEdits {
                         deadline == 0 ? 0 : edit.nowMillis + deadline,
                         drain.pace(),
                         Math.toIntExact(Drains.moving(edit.before, worker.id()).count()));
-        edit.workerRows().put(worker.id(), worker.drained(how));
+        edit.putWorker(worker.drained(how));
         edit.workers().moved(worker);
         if (deadline != 0) {
             edit.due(deadline, EcsDeadline.END_DRAIN, worker.id());

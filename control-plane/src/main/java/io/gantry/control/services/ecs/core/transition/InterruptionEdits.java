@@ -33,7 +33,7 @@ final class InterruptionEdits {
         if (worker.interruptAtMillis() == 0) {
             long at = edit.nowMillis + interrupt.noticeMillis();
             edit.managed().claimed(worker);
-            edit.workerRows().put(worker.id(), worker.interrupted(at));
+            edit.putWorker(worker.interrupted(at));
             edit.workers().moved(worker);
             schedule(worker.id(), at);
         }

@@ -325,7 +325,7 @@ final class ManagedEdits {
         }
         put(post.holding(edit.nowMillis));
         if (worker.status() == Worker.Status.ACTIVE) {
-            edit.workerRows().put(worker.id(), worker.becoming(Worker.Status.DRAINING));
+            edit.putWorker(worker.becoming(Worker.Status.DRAINING));
             edit.workers().moved(worker);
         }
     }
@@ -338,7 +338,7 @@ final class ManagedEdits {
                 && worker != null
                 && worker.status() == Worker.Status.DRAINING
                 && !isHeld(worker)) {
-            edit.workerRows().put(worker.id(), worker.becoming(Worker.Status.ACTIVE));
+            edit.putWorker(worker.becoming(Worker.Status.ACTIVE));
             edit.workers().moved(worker);
         }
     }

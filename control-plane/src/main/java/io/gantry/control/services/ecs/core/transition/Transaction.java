@@ -37,7 +37,6 @@ import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.TaskOf;
 import io.gantry.control.services.ecs.core.state.TokenUse;
 import io.gantry.control.services.ecs.core.state.Worker;
-import io.gantry.control.services.ecs.core.state.WorkerOf;
 import java.util.Collections;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -91,6 +90,12 @@ final class Transaction implements Tx.Participant {
         return tx.editor(EcsTables.SERVICES);
     }
 
+    /** Stores a worker whose status, connection or attributes may have changed, and indexes it. */
+    void putWorker(Worker worker) {
+        tx.put(EcsTables.WORKERS, worker);
+    }
+
+    /** Writes through this editor leave the indexes as they are; see {@link #putWorker}. */
     SortedTable.Editor<WorkerId, Worker> workerRows() {
         return tx.editor(EcsTables.WORKERS);
     }
@@ -153,10 +158,6 @@ final class Transaction implements Tx.Participant {
 
     SortedTable.Editor<TaskOf.Worker, Present> tasksByWorker() {
         return tx.editor(EcsTables.TASKS_BY_WORKER);
-    }
-
-    SortedTable.Editor<WorkerOf, Present> workersByCluster() {
-        return tx.editor(EcsTables.WORKERS_BY_CLUSTER);
     }
 
     SortedTable.Editor<ServiceKey, Present> daemons() {

@@ -12,11 +12,11 @@ import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWor
 import io.gantry.control.services.ecs.core.command.InstanceCommand.RegisterWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.SetWorkerStatus;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
+import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskOf;
 import io.gantry.control.services.ecs.core.state.Worker;
-import io.gantry.control.services.ecs.core.state.WorkerOf;
 import io.gantry.control.services.ecs.core.state.WorkerRegistration;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -50,7 +50,7 @@ final class WorkerEdits {
                     "The container instance is not registered with the cluster. Remove the agent's"
                             + " state to register it as a new one.");
         }
-        edit.workerRows().put(known.id(), known.reregistered(registration(register)));
+        edit.putWorker(known.reregistered(registration(register)));
         edit.fleet().changed(known);
         edit.touch(known.id());
         return new EcsReply.WorkerRegistered(known.id());
@@ -81,8 +81,8 @@ final class WorkerEdits {
     private void add(RegisterWorker register) {
         Worker worker =
                 Worker.registered(register.worker(), register.cluster(), registration(register));
-        edit.workerRows().put(worker.id(), worker);
-        edit.workersByCluster().put(new WorkerOf(worker.cluster(), worker.id()), Present.YES);
+        edit.putWorker(worker);
+
         edit.clusterRows().put(worker.cluster(), edit.cluster(worker.cluster()).withInstances(1));
         edit.fleet().changed(worker);
     }
@@ -106,11 +106,8 @@ final class WorkerEdits {
             return Transaction.refused(
                     Cause.WORKER_INACTIVE, "The container instance is not active.");
         }
-        edit.workerRows()
-                .put(
-                        worker.id(),
-                        worker.connected(
-                                edit.sequence, connect.node(), connect.agent(), edit.nowMillis));
+        edit.putWorker(
+                worker.connected(edit.sequence, connect.node(), connect.agent(), edit.nowMillis));
         edit.touch(worker.id());
         new LossEdits(edit).found(worker.id());
         edit.fleet().changed(worker);
@@ -122,8 +119,7 @@ final class WorkerEdits {
         if (worker == null || !worker.connected() || worker.session() != disconnect.session()) {
             return Transaction.refused(Cause.STALE, "There is a later session.");
         }
-        edit.workerRows()
-                .put(worker.id(), worker.disconnected(edit.nowMillis, disconnect.silentMillis()));
+        edit.putWorker(worker.disconnected(edit.nowMillis, disconnect.silentMillis()));
         edit.touch(worker.id());
         return Transaction.done();
     }
@@ -144,7 +140,7 @@ final class WorkerEdits {
                     || worker.status() == set.status()) {
                 continue;
             }
-            edit.workerRows().put(id, worker.becoming(set.status()));
+            edit.putWorker(worker.becoming(set.status()));
             moved(worker);
         }
         return Transaction.done();
@@ -186,7 +182,7 @@ final class WorkerEdits {
         }
         giveUpTasks(worker.id());
         edit.managed().claimed(worker);
-        edit.workerRows().put(worker.id(), edit.worker(worker.id()).deregistered(edit.nowMillis));
+        edit.putWorker(edit.worker(worker.id()).deregistered(edit.nowMillis));
         edit.fleet().left(worker);
         edit.clusterRows().put(worker.cluster(), edit.cluster(worker.cluster()).withInstances(-1));
         edit.touch(worker.id());
@@ -221,8 +217,7 @@ final class WorkerEdits {
             edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_WORKER, id);
             return;
         }
-        edit.workerRows().remove(id);
+        edit.tx.remove(EcsTables.WORKERS, id);
         Volumes.forgetWorker(edit.tx, id);
-        edit.workersByCluster().remove(new WorkerOf(worker.cluster(), id));
     }
 }

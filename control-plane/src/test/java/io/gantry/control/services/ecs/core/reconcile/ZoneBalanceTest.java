@@ -13,10 +13,12 @@ import io.gantry.control.services.ecs.core.state.Service.Event;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.ecs.core.state.WorkerInZone;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +89,20 @@ class ZoneBalanceTest {
         assertThat(crew.mostAlive()).isLessThanOrEqualTo(lab.service().maximum());
         assertThat(lab.service().deployments()).hasSize(1);
         assertThat(crew.said()).contains("has reached a steady state");
+    }
+
+    @Test
+    void theSearchForZonesStopsAtTheFirstMatchInEach() {
+        for (int i = 0; i < 60; i++) {
+            worker(List.of("a", "ab", "b").get(i % 3));
+        }
+        String cluster = lab.machine(worker("a")).cluster();
+        var visits = new AtomicInteger();
+        assertThat(
+                        WorkerInZone.zones(
+                                lab.state(), cluster, "EC2", _ -> visits.incrementAndGet() > 0))
+                .containsExactly("a", "ab", "b");
+        assertThat(visits).hasValue(3);
     }
 
     @Test
