@@ -19,10 +19,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "api",
         description = {
-            "Measure signed calls of the API, answered by a control plane with one node.",
-            "Beside it stands a bare Vert.x server that reads the same requests and answers with as"
-                    + " many bytes, whatever they are; and the same server when it checks"
-                    + " signatures, which is the least that anybody could do. Each read is also measured with a role of ten statements, beside the root key."
+            "Measure signed API calls to one node.",
+            "Compares with a bare Vert.x server that reads the same requests and sends replies of the same size, with and without signature checks. Each read is measured with the root key and with a role of ten policy statements."
         })
 final class ApiBench implements Callable<Integer> {
     private static final List<Integer> CONNECTIONS = List.of(1, 16, 64);
@@ -39,20 +37,20 @@ final class ApiBench implements Callable<Integer> {
     @Option(
             names = "--tasks",
             paramLabel = "N",
-            description = "that run meanwhile (default: ${DEFAULT-VALUE})")
+            description = "running tasks (default: ${DEFAULT-VALUE})")
     private int tasks = 10_000;
 
     @Option(
             names = "--machines",
             paramLabel = "N",
-            description = "that they run on (default: ${DEFAULT-VALUE})")
+            description = "container instances (default: ${DEFAULT-VALUE})")
     private int machines = 100;
 
     @Option(
             names = "--calls",
             paramLabel = "NAME",
             split = ",",
-            description = "only these, such as DescribeTasks")
+            description = "measure only these operations, such as DescribeTasks")
     private Set<String> only = Set.of();
 
     @Spec private CommandSpec spec = CommandSpec.create();

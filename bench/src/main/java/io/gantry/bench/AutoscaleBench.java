@@ -12,8 +12,10 @@ import picocli.CommandLine.Option;
 /** A load step on two equal services, one of which scales with AWS's timing. */
 @Command(
         name = "autoscale",
-        description =
-                "Measure the time from a load step to the decision and to healthy capacity, and the slow or failed requests, beside AWS's timing.")
+        description = {
+            "Measure how fast a service scales out.",
+            "Reports the time from a load step to the scaling decision and to healthy capacity, and the slow or failed requests, compared with AWS's timing."
+        })
 final class AutoscaleBench implements Callable<Integer> {
     @Mixin private Options options = new Options();
 
@@ -21,7 +23,7 @@ final class AutoscaleBench implements Callable<Integer> {
             names = "--load",
             paramLabel = "SECONDS",
             description =
-                    "of high load; AWS's timing needs up to 240 to decide (default: ${DEFAULT-VALUE})")
+                    "duration of the high load; AWS's timing needs up to 240 to decide (default: ${DEFAULT-VALUE})")
     private int loadSeconds = 300;
 
     @Override

@@ -6,8 +6,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "bench",
         description = {
-            "Measure Gantry beside others that do the same work on this machine.",
-            "docs/benchmarks.md says what each benchmark compares."
+            "Run a benchmark on this machine.",
+            "docs/benchmarks.md describes what each benchmark compares."
         },
         subcommands = {
             RaftBench.class,

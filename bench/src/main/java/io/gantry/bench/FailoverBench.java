@@ -17,10 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "failover",
         description = {
-            "Kill leaders and workers of an installation with three nodes and two workers, as"
-                    + " \"gantry chaos\" does.",
-            "Beside it stand etcd, whose leaders are killed in the same way, and Docker Swarm, whose"
-                    + " workers are."
+            "Measure failover after a leader or worker is killed.",
+            "Uses three nodes and two workers, as \"gantry chaos\" does. Compares leader failover with etcd, and worker failover with Docker Swarm."
         })
 final class FailoverBench implements Callable<Integer> {
     private static final Duration LEADER_AWAY = Duration.ofSeconds(3);
@@ -38,15 +36,18 @@ final class FailoverBench implements Callable<Integer> {
     @Option(
             names = "--kills",
             paramLabel = "N",
-            description = "of leaders (default: ${DEFAULT-VALUE})")
+            description = "number of leader kills (default: ${DEFAULT-VALUE})")
     private int kills = 20;
 
-    @Option(names = "--worker-kills", paramLabel = "N", description = "(default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--worker-kills",
+            paramLabel = "N",
+            description = "number of worker kills (default: ${DEFAULT-VALUE})")
     private int workerKills = 10;
 
     @Option(
             names = "--tls",
-            description = "instead, kill leaders of the replicated log with mutual TLS and without")
+            description = "instead, compare Raft leader failover with and without mutual TLS")
     private boolean tls;
 
     @Override

@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "footprint",
         description = {
-            "Measure how soon a node and a worker serve, and what memory they take.",
-            "Beside them stands what they should take at most."
+            "Measure the startup time and memory of a node and a worker.",
+            "Compares them with their targets."
         })
 final class FootprintBench implements Callable<Integer> {
     private static final int MACHINES = 1_000;
@@ -32,13 +32,13 @@ final class FootprintBench implements Callable<Integer> {
     @Option(
             names = "--tasks",
             paramLabel = "N",
-            description = "that the node has to know in the end (default: ${DEFAULT-VALUE})")
+            description = "tasks that the node holds at the end (default: ${DEFAULT-VALUE})")
     private int tasks = 100_000;
 
     @Option(
             names = "--engine",
             paramLabel = "ENGINE",
-            description = "of the worker: docker or process (default: ${DEFAULT-VALUE})")
+            description = "the worker's engine: docker or process (default: ${DEFAULT-VALUE})")
     private String engine = "docker";
 
     private final List<Double> nodeServes = new ArrayList<>();

@@ -25,8 +25,10 @@ import picocli.CommandLine.Option;
 /** How fast log lines are stored, become readable and are filtered. */
 @Command(
         name = "logs",
-        description =
-                "Measure how fast one node stores and filters log lines, beside gzip and grep, and how soon a task's line is readable.")
+        description = {
+            "Measure log ingestion and filtering on one node.",
+            "Compares with gzip and grep, and reports how soon a task's log line is readable."
+        })
 final class LogsBench implements Callable<Integer> {
     private static final int LINE_BYTES = 200;
     private static final int BATCH_LINES = 2_500;
@@ -43,7 +45,7 @@ final class LogsBench implements Callable<Integer> {
     @Option(
             names = "--megabytes",
             paramLabel = "N",
-            description = "of lines that each run stores and filters (default: ${DEFAULT-VALUE})")
+            description = "log data to store and filter in each run (default: ${DEFAULT-VALUE})")
     private int megabytes = 1_000;
 
     @Override

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 /** The command {@code gantry bench metrics}. */
 @Command(
         name = "metrics",
-        description = "Measure what the metrics of many tasks cost the busiest of three nodes.")
+        description = "Measure the cost of task metrics on the busiest of three nodes.")
 final class MetricsBench implements Callable<Integer> {
     private static final int TASKS_PER_SERVICE = 100;
     private static final int TASKS_PER_WORKER = 100;
@@ -22,13 +22,16 @@ final class MetricsBench implements Callable<Integer> {
 
     @Mixin private final Options options = new Options();
 
-    @Option(names = "--tasks", paramLabel = "N", description = "(default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--tasks",
+            paramLabel = "N",
+            description = "number of tasks (default: ${DEFAULT-VALUE})")
     private int tasks = 100_000;
 
     @Option(
             names = "--intervals",
             paramLabel = "N",
-            description = "how many of 5 s are measured (default: ${DEFAULT-VALUE})")
+            description = "number of 5 s intervals to measure (default: ${DEFAULT-VALUE})")
     private int intervals = 3;
 
     @Override

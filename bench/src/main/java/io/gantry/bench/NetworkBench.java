@@ -16,8 +16,10 @@ import picocli.CommandLine.Option;
 /** What the network mode awsvpc costs. */
 @Command(
         name = "network",
-        description =
-                "Measure how soon awsvpc tasks run, beside bridge tasks; how soon a security group change is in force; and throughput between tasks, beside a veth pair.")
+        description = {
+            "Measure awsvpc networking.",
+            "Reports task startup compared with bridge mode, the delay of a security group change, and throughput between tasks compared with a veth pair."
+        })
 final class NetworkBench implements Callable<Integer> {
     private static final int HTTP_PORT = 80;
     private static final List<String> COMMAND =
@@ -39,7 +41,7 @@ final class NetworkBench implements Callable<Integer> {
     @Option(
             names = "--tasks",
             paramLabel = "N",
-            description = "started at a time (default: ${DEFAULT-VALUE})")
+            description = "tasks to start at once (default: ${DEFAULT-VALUE})")
     private int count = 50;
 
     @Override

@@ -12,22 +12,26 @@ final class Options {
     @Option(
             names = "--runs",
             paramLabel = "N",
-            description = "how often each is measured, in turns (default: ${DEFAULT-VALUE})")
+            description = "runs of each system, interleaved (default: ${DEFAULT-VALUE})")
     private int runs = 3;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "how long each time (default: ${DEFAULT-VALUE})")
+            description = "duration of each run (default: ${DEFAULT-VALUE})")
     private int seconds = 3;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "write the figures there too")
+    @Option(
+            names = "--json",
+            paramLabel = "FILE",
+            description = "also write the results to this file as JSON")
     private @Nullable Path json;
 
     @Option(
             names = "--directory",
             paramLabel = "DIR",
-            description = "on the disk that is to be used (default: that of GANTRY_HOME)")
+            description =
+                    "working directory, on the disk to measure (default: that of GANTRY_HOME)")
     private @Nullable Path directory;
 
     int runs() {

@@ -16,11 +16,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "placement",
         description = {
-            "Measure how many tasks a second find their machines: planned, replicated to the disks of"
-                    + " three nodes, applied, sent to agents and acknowledged by them.",
-            "Beside it stands what one thread can plan and apply by itself.",
-            "At the end, how long that takes for a task on few and on many machines that are alike,"
-                    + " beside what it would be if it grew like the logarithm of their number."
+            "Measure task placement throughput.",
+            "A task counts once it is planned, replicated to three nodes' disks, applied, and acknowledged by its agent. Compares with one thread that only plans and applies.",
+            "Also reports how placement time grows with the number of identical container instances, compared with logarithmic growth."
         })
 final class PlacementBench implements Callable<Integer> {
     private static final int MIB_OF_A_NODE = 768;
@@ -37,13 +35,16 @@ final class PlacementBench implements Callable<Integer> {
             names = "--workers",
             split = ",",
             paramLabel = "N",
-            description = "how many machines (default: ${DEFAULT-VALUE})")
+            description = "numbers of container instances (default: ${DEFAULT-VALUE})")
     private List<Integer> workers = List.of(5_000, 10_000);
 
-    @Option(names = "--jobs", paramLabel = "N", description = "(default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--jobs",
+            paramLabel = "N",
+            description = "number of jobs (default: ${DEFAULT-VALUE})")
     private int jobs = 1_000;
 
-    @Option(names = "--tasks", paramLabel = "N", description = "of a job (default: 1000)")
+    @Option(names = "--tasks", paramLabel = "N", description = "tasks per job (default: 1000)")
     private int tasks = 1_000;
 
     @Override

@@ -16,8 +16,10 @@ import picocli.CommandLine.Option;
 /** The proxy of a load balancer beside HAProxy. */
 @Command(
         name = "proxy",
-        description =
-                "Measure a load balancer's requests a second, latency and memory, plain and with TLS, beside HAProxy; and how soon a target change is in force.")
+        description = {
+            "Measure a load balancer against HAProxy.",
+            "Reports requests per second, latency and memory with and without TLS, and the delay of a target change."
+        })
 final class ProxyBench implements Callable<Integer> {
     private static final double CHANGE_GOAL_MILLIS = 1_000;
 
@@ -26,8 +28,7 @@ final class ProxyBench implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description =
-                    "of load on each listener before it is measured (default: ${DEFAULT-VALUE})")
+            description = "warm-up time for each listener (default: ${DEFAULT-VALUE})")
     private int warmUpSeconds = 30;
 
     @Option(

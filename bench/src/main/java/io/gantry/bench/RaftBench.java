@@ -11,8 +11,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "raft",
         description = {
-            "Measure writes and linearizable reads of clients beside etcd.",
-            "Three nodes of each, on the same disk, called over TCP from another process. Then the replicated log alone, called by threads within a node; those figures are not comparable with etcd's."
+            "Measure writes and linearizable reads against etcd.",
+            "Runs three nodes of each on the same disk, called over TCP from another process. Then measures the Raft log in process; those results are not comparable with etcd's."
         })
 final class RaftBench implements Callable<Integer> {
     /** What each write stores, under one of so many names. */
@@ -30,19 +30,18 @@ final class RaftBench implements Callable<Integer> {
 
     @Mixin private Options options = new Options();
 
-    @Option(names = "--clients-only", description = "leave out the in-process figures")
+    @Option(names = "--clients-only", description = "skip the in-process measurements")
     private boolean clientsOnly;
 
     @Option(
             names = "--tls",
-            description = "instead, in-process writes with mutual TLS beside those without")
+            description = "instead, compare in-process writes with and without mutual TLS")
     private boolean tls;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description =
-                    "of the nodes that clients call, for JIT compilation (default: ${DEFAULT-VALUE})")
+            description = "warm-up time for JIT compilation (default: ${DEFAULT-VALUE})")
     private int warmUpSeconds = 120;
 
     static String key(int number) {

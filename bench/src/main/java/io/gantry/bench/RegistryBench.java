@@ -28,8 +28,7 @@ import picocli.CommandLine.Option;
 /** How long an image takes to be pushed and pulled. */
 @Command(
         name = "registry",
-        description =
-                "Measure skopeo's push and pull of an image with one node, beside Debian's docker-registry.")
+        description = "Measure image push and pull with skopeo against docker-registry.")
 final class RegistryBench implements Callable<Integer> {
     private static final int LAYERS = 5;
     private static final String OCI = "application/vnd.oci.image.";

@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "scale",
         description = {
-            "Let a node hold a million tasks on ten thousand workers, each with a socket of its own.",
-            "Beside it stands the same node with a hundred tasks on ten workers."
+            "Measure one node with a million tasks on ten thousand workers.",
+            "Each worker has its own connection. Compares with a hundred tasks on ten workers."
         })
 final class ScaleBench implements Callable<Integer> {
     private static final int FEW_TASKS = 100;
@@ -48,10 +48,16 @@ final class ScaleBench implements Callable<Integer> {
 
     @Mixin private Options options = new Options();
 
-    @Option(names = "--tasks", paramLabel = "N", description = "(default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--tasks",
+            paramLabel = "N",
+            description = "number of tasks (default: ${DEFAULT-VALUE})")
     private int tasks = 1_000_000;
 
-    @Option(names = "--workers", paramLabel = "N", description = "(default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--workers",
+            paramLabel = "N",
+            description = "number of workers (default: ${DEFAULT-VALUE})")
     private int workers = 10_000;
 
     private final List<Condition> few = new ArrayList<>();

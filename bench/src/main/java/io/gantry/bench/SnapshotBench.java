@@ -18,8 +18,10 @@ import picocli.CommandLine.Option;
 /** How much a snapshot adds to the object store after 1 % of a volume's data has changed. */
 @Command(
         name = "snapshot",
-        description =
-                "Measure what a snapshot of a volume stores after 1 %% of its data has changed, beside the first snapshot.")
+        description = {
+            "Measure the size of an incremental volume snapshot.",
+            "Changes 1 %% of the data, and compares with the first snapshot."
+        })
 final class SnapshotBench implements Callable<Integer> {
     private static final Duration MAX_SNAPSHOT_TIME = Duration.ofMinutes(30);
     private static final int MIB = 1 << 20;
@@ -30,7 +32,7 @@ final class SnapshotBench implements Callable<Integer> {
     @Option(
             names = "--megabytes",
             paramLabel = "N",
-            description = "of random data in the volume (default: ${DEFAULT-VALUE})")
+            description = "random data in the volume (default: ${DEFAULT-VALUE})")
     private int megabytes = 1_000;
 
     private final SplittableRandom random = new SplittableRandom(1);

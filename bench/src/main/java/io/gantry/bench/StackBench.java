@@ -18,8 +18,10 @@ import picocli.CommandLine.Option;
 /** What CloudFormation adds to the start of a service, and how it scales with a template's size. */
 @Command(
         name = "stack",
-        description =
-                "Measure the creation of a web stack beside the start of its tasks, and of 500 resources beside 100.")
+        description = {
+            "Measure CloudFormation stack creation.",
+            "Compares a web stack with the startup of its tasks, and 500 resources with 100."
+        })
 final class StackBench implements Callable<Integer> {
     private static final int WEB_TASKS = 2;
     private static final int CHAINS = 10;
@@ -29,7 +31,7 @@ final class StackBench implements Callable<Integer> {
     @Option(
             names = "--template",
             paramLabel = "FILE",
-            description = "the web stack (default: ${DEFAULT-VALUE})")
+            description = "template of the web stack (default: ${DEFAULT-VALUE})")
     private Path template = Path.of("examples/cloudformation/web.yaml");
 
     @Override

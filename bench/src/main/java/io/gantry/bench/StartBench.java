@@ -23,9 +23,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "start",
         description = {
-            "Measure how soon the containers of a service run on this machine's Docker, how soon all"
-                    + " are replaced in a deployment, and how soon those that were killed.",
-            "Beside it stand the engine's own API, and Docker Swarm."
+            "Measure how fast containers start on the local Docker.",
+            "Covers service creation, deployment, and replacement of killed containers. Compares with the Docker API and Docker Swarm."
         })
 final class StartBench implements Callable<Integer> {
     /** Made by the program, of this machine's own busybox. */
@@ -50,13 +49,13 @@ final class StartBench implements Callable<Integer> {
             names = "--tasks",
             split = ",",
             paramLabel = "N",
-            description = "how many at a time (default: ${DEFAULT-VALUE})")
+            description = "numbers of tasks to start at once (default: ${DEFAULT-VALUE})")
     private List<Integer> tasks = List.of(10, 50, 100);
 
     @Option(
             names = "--updated",
             paramLabel = "N",
-            description = "tasks of the deployment (default: ${DEFAULT-VALUE})")
+            description = "tasks in the deployment (default: ${DEFAULT-VALUE})")
     private int updated = 20;
 
     /** Seconds that each of them took. */

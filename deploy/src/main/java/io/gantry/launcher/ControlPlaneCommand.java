@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "control-plane",
         description = {
-            "Run a node of the control plane in the foreground.",
-            "Environment variables GANTRY_... win over the file; docs/configuration.md lists the settings."
+            "Run a control plane node in the foreground.",
+            "GANTRY_* environment variables override the file; docs/configuration.md lists the settings."
         })
 final class ControlPlaneCommand implements Callable<Integer> {
 
@@ -29,7 +29,7 @@ final class ControlPlaneCommand implements Callable<Integer> {
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_REMOVED = 0;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "settings in YAML")
+    @Option(names = "--config", paramLabel = "FILE", description = "YAML configuration file")
     private @Nullable Path config;
 
     ControlPlaneCommand() {}

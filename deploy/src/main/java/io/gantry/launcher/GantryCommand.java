@@ -38,6 +38,9 @@ import io.gantry.launcher.task.ExecCommand;
 import io.gantry.launcher.task.LogsCommand;
 import io.gantry.launcher.task.TaskCommand;
 import io.gantry.launcher.task.TasksCommand;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,52 +49,59 @@ import picocli.CommandLine.ParseResult;
 /** The command {@code gantry}. Exit codes: 0 done, 1 failed and said why, 2 not understood. */
 @Command(
         name = "gantry",
-        description = "Amazon ECS on your own machines.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionCommand.class,
-        subcommands = {
-            QuickstartCommand.class,
-            UpCommand.class,
-            DownCommand.class,
-            InitCommand.class,
-            JoinCommand.class,
-            TokenCommand.class,
-            EnvCommand.class,
-            StatusCommand.class,
-            ConsoleCommand.class,
-            TasksCommand.class,
-            TaskCommand.class,
-            LogsCommand.class,
-            EventsCommand.class,
-            AuditCommand.class,
-            ExecCommand.class,
-            WorkersCommand.class,
-            DrainCommand.class,
-            WhyCommand.class,
-            AdviseCommand.class,
-            PlanCommand.class,
-            CheckCommand.class,
-            ExportCommand.class,
-            InterruptCommand.class,
-            KeysCommand.class,
-            TlsCommand.class,
-            KillCommand.class,
-            ChaosCommand.class,
-            RequestFaultsCommand.class,
-            SimulateCommand.class,
-            BenchCommand.class,
-            MembersCommand.class,
-            RecoverCommand.class,
-            RestartCommand.class,
-            SnapshotCommand.class,
-            BackupCommand.class,
-            TransferLeadershipCommand.class,
-            VersionCommand.class,
-            ControlPlaneCommand.class,
-            WorkerCommand.class,
-            LocalMachineCommand.class
-        })
+        subcommands = LocalMachineCommand.class)
 final class GantryCommand implements Runnable {
+
+    private static final List<CommandGroup> GROUPS =
+            List.of(
+                    new CommandGroup(
+                            "Run on this machine",
+                            QuickstartCommand.class,
+                            UpCommand.class,
+                            DownCommand.class,
+                            RestartCommand.class,
+                            EnvCommand.class,
+                            ConsoleCommand.class),
+                    new CommandGroup(
+                            "Inspect and debug",
+                            StatusCommand.class,
+                            TasksCommand.class,
+                            TaskCommand.class,
+                            LogsCommand.class,
+                            ExecCommand.class,
+                            EventsCommand.class,
+                            AuditCommand.class,
+                            WhyCommand.class,
+                            PlanCommand.class,
+                            AdviseCommand.class),
+                    new CommandGroup("Move stacks", CheckCommand.class, ExportCommand.class),
+                    new CommandGroup("Manage workers", WorkersCommand.class, DrainCommand.class),
+                    new CommandGroup(
+                            "Run on several machines",
+                            InitCommand.class,
+                            JoinCommand.class,
+                            TokenCommand.class,
+                            MembersCommand.class,
+                            TransferLeadershipCommand.class,
+                            ControlPlaneCommand.class,
+                            WorkerCommand.class),
+                    new CommandGroup("Manage keys and TLS", KeysCommand.class, TlsCommand.class),
+                    new CommandGroup(
+                            "Back up and recover",
+                            BackupCommand.class,
+                            SnapshotCommand.class,
+                            RecoverCommand.class),
+                    new CommandGroup(
+                            "Test failures and measure",
+                            ChaosCommand.class,
+                            KillCommand.class,
+                            InterruptCommand.class,
+                            RequestFaultsCommand.class,
+                            SimulateCommand.class,
+                            BenchCommand.class),
+                    new CommandGroup("Other", CompletionCommand.class, VersionCommand.class));
 
     @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
 
@@ -99,14 +109,38 @@ final class GantryCommand implements Runnable {
 
     static CommandLine commandLine() {
         var commandLine = new CommandLine(new GantryCommand());
+        GROUPS.forEach(group -> group.commands().forEach(commandLine::addSubcommand));
         commandLine.setExecutionExceptionHandler(GantryCommand::explain);
         commandLine.getSubcommands().values().forEach(GantryCommand::addHelp);
+        // Set on this command alone: subcommands keep the standard layout.
+        commandLine
+                .getCommandSpec()
+                .usageMessage()
+                .sectionKeys(List.of("all"))
+                .sectionMap(Map.of("all", _ -> usage()));
         return commandLine;
+    }
+
+    /** The list that the checkout's script prints from {@code scripts/commands.txt}. */
+    static String commandList() {
+        return GROUPS.stream().map(CommandGroup::help).collect(Collectors.joining("\n"));
+    }
+
+    private static String usage() {
+        return """
+                Amazon ECS on your own machines.
+
+                Usage: gantry COMMAND [OPTIONS]
+
+                %s
+                "gantry COMMAND --help" lists the options of a command.
+                """
+                .formatted(commandList());
     }
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "Which command?");
+        throw new CommandLine.ParameterException(spec.commandLine(), "Missing command.");
     }
 
     private static void addHelp(CommandLine subcommand) {

@@ -14,10 +14,10 @@ import picocli.CommandLine.Option;
         name = "worker",
         description = {
             "Run a worker in the foreground.",
-            "Environment variables GANTRY_... win over the file; docs/configuration.md lists the settings."
+            "GANTRY_* environment variables override the file; docs/configuration.md lists the settings."
         })
 final class WorkerCommand implements Callable<Integer> {
-    @Option(names = "--config", paramLabel = "FILE", description = "settings in YAML")
+    @Option(names = "--config", paramLabel = "FILE", description = "YAML configuration file")
     private @Nullable Path config;
 
     WorkerCommand() {}

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine.Help;
 
 /**
  * The script prints a generated list of commands, so that its help needs neither Java nor a build.
@@ -15,17 +15,26 @@ import picocli.CommandLine.Help;
 class HelpTest {
     private static final Path COMMANDS = Path.of("../scripts/commands.txt");
 
-    @Test
-    void theListIsGeneratedFromTheCommands() throws IOException {
-        String list =
-                new Help(
-                                GantryCommand.commandLine().getCommandSpec(),
-                                Help.defaultColorScheme(Help.Ansi.OFF))
-                        .commandList();
+    @BeforeAll
+    static void writeOnRequest() throws IOException {
         if ("write".equals(System.getProperty("gantry.help"))) {
-            Files.writeString(COMMANDS, list);
+            Files.writeString(COMMANDS, GantryCommand.commandList());
         }
-        assertThat(COMMANDS).as("run this test with -Dgantry.help=write").hasContent(list);
+    }
+
+    @Test
+    void theListIsGeneratedFromTheCommands() {
+        assertThat(COMMANDS)
+                .as("run this test with -Dgantry.help=write")
+                .hasContent(GantryCommand.commandList());
+    }
+
+    @Test
+    void theProgramPrintsTheSameListWithin80Columns() throws IOException {
+        String help = GantryCommand.commandLine().getUsageMessage();
+        assertThat(help)
+                .contains("Usage: gantry COMMAND [OPTIONS]\n\n" + Files.readString(COMMANDS));
+        assertThat(help.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
     }
 
     @Test

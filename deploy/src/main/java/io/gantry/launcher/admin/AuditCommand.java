@@ -27,9 +27,8 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "audit",
         description = {
-            "Print the calls that have changed something, or were to, by all nodes in order of"
-                    + " time.",
-            "Each node keeps those that it has answered, in the form of CloudTrail."
+            "Print the audit log of API calls.",
+            "Merges the write calls of all nodes, including rejected ones, in time order. Each node stores the calls that it served, in CloudTrail's format."
         })
 public final class AuditCommand implements Callable<Integer> {
     private static final int LONGEST_PARAMETERS = 120;
@@ -41,8 +40,7 @@ public final class AuditCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "1h",
             description =
-                    "only what is newer, such as 10m, 2h or 2026-01-31T12:00:00Z (default:"
-                            + " ${DEFAULT-VALUE})")
+                    "only calls after this time, such as 10m, 2h or 2026-01-31T12:00:00Z (default: ${DEFAULT-VALUE})")
     private String since = "1h";
 
     @Option(
@@ -51,7 +49,7 @@ public final class AuditCommand implements Callable<Integer> {
             description = "only calls of this operation, such as RunTask")
     private @Nullable String name;
 
-    @Option(names = "--json", description = "print the records as they are, one a line")
+    @Option(names = "--json", description = "print one CloudTrail record per line")
     private boolean json;
 
     @Override

@@ -18,8 +18,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 @Command(
         name = "console",
         description = {
-            "Print a link that signs you in to the web console.",
-            "It works once, within 15 minutes, and grants what your access key does."
+            "Print a sign-in link for the web console.",
+            "The link works once, within 15 minutes, and grants the permissions of your access key."
         })
 public final class ConsoleCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();

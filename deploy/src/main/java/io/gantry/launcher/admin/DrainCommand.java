@@ -31,42 +31,39 @@ import tools.jackson.databind.node.JsonNodeFactory;
 @Command(
         name = "drain",
         description = {
-            "Set a worker to DRAINING: it gets no new tasks, and services replace those it has.",
-            "Tasks that belong to no service run on until they end or are stopped, or until the"
-                    + " --deadline."
+            "Move service tasks off a worker.",
+            "Sets the worker to DRAINING: it gets no new tasks, and services replace its tasks. Standalone tasks run until they exit, are stopped, or reach the --deadline."
         })
 public final class DrainCommand implements Callable<Integer> {
     private static final long STEP_MILLIS = 500;
 
     @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-    @Parameters(
-            paramLabel = "WORKER",
-            description = "its ARN, id, the beginning of its id, or its name")
+    @Parameters(paramLabel = "WORKER", description = "name, ARN, id or id prefix of the worker")
     private String name = "";
 
-    @Option(names = "--undo", description = "set it to ACTIVE again")
+    @Option(names = "--undo", description = "set the worker back to ACTIVE")
     private boolean undo;
 
     @Option(
             names = "--deadline",
             paramLabel = "TIME",
-            description = "stop whatever still runs there after that time, such as 10m")
+            description = "stop all remaining tasks after this time, such as 10m")
     private String deadline = "";
 
     @Option(
             names = "--pace",
             paramLabel = "N/TIME",
-            description = "move at most so many tasks of services in that time, such as 1/30s")
+            description = "maximum rate at which service tasks move, such as 1/30s")
     private String pace = "";
 
-    @Option(names = "--wait", description = "wait until no task of a service runs there any more")
+    @Option(names = "--wait", description = "wait until the worker has no service tasks")
     private boolean wait;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "how long to wait (default: ${DEFAULT-VALUE})")
+            description = "maximum time to wait (default: ${DEFAULT-VALUE})")
     private int timeoutSeconds = 900;
 
     @Override

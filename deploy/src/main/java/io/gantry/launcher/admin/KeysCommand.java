@@ -18,8 +18,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 @Command(
         name = "keys",
         description = {
-            "Create, list or delete access keys of accounts, or rotate the installation's keys.",
-            "Whoever signs with a key sees what its account has in the region that is signed for."
+            "Manage access keys and rotate the installation's keys.",
+            "An access key belongs to one account, and works in every region."
         },
         subcommands = {
             KeysCommand.Create.class,
@@ -43,8 +43,8 @@ public final class KeysCommand implements Runnable {
             name = "create",
             mixinStandardHelpOptions = true,
             description = {
-                "Make an access key, which is good on all nodes at once.",
-                "It is printed as a credentials file of the AWS tools, and its secret never again."
+                "Create an access key.",
+                "Prints an AWS credentials file; the secret is shown only once. The key works on all nodes immediately."
             })
     static final class Create implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
@@ -52,7 +52,7 @@ public final class KeysCommand implements Runnable {
         @Option(
                 names = "--account",
                 paramLabel = "ACCOUNT",
-                description = "twelve digits (default: the installation's own)")
+                description = "12-digit account id (default: the installation's account)")
         private String account = "";
 
         @Override
@@ -74,7 +74,7 @@ public final class KeysCommand implements Runnable {
     }
 
     /** All there are. */
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "Show all access keys.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List all access keys.")
     static final class ListKeys implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
@@ -105,13 +105,13 @@ public final class KeysCommand implements Runnable {
             name = "delete",
             mixinStandardHelpOptions = true,
             description = {
-                "Delete an access key: requests that are signed with it are refused.",
-                "What its account has stays. The root key cannot be deleted."
+                "Delete an access key.",
+                "Requests signed with it are rejected; the account's resources remain. The root key cannot be deleted."
             })
     static final class Delete implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(paramLabel = "ID", description = "of the key, such as AKIA2345")
+        @Parameters(paramLabel = "ID", description = "access key id, such as AKIA2345")
         private String id = "";
 
         @Override

@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "members",
         description = {
-            "List, add, remove or replace nodes of the control plane while it works.",
-            "Of the installation of this machine, processes are started and stopped too."
+            "List, add, remove or replace control plane nodes.",
+            "Needs no downtime. For the local installation, it also starts and stops the processes."
         },
         subcommands = {
             MembersCommand.ListMembers.class,
@@ -69,7 +69,7 @@ public final class MembersCommand implements Runnable {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "Show the nodes, who leads, who is up and how far behind each is.")
+            description = "List the nodes with their role, state and replication lag.")
     static final class ListMembers implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
@@ -85,16 +85,16 @@ public final class MembersCommand implements Runnable {
             name = "add",
             mixinStandardHelpOptions = true,
             description = {
-                "Make a node a member. It is sent all data first, and counts once it has caught"
-                        + " up.",
-                "It must have been started with the settings node-id, address and join; a node of"
-                        + " this machine's installation is named without an address, such as n4,"
-                        + " and started by this command."
+                "Add a node.",
+                "The node receives all data first, and votes once it has caught up.",
+                "Start it beforehand with the settings node-id, address and join. To add a node to the local installation, give only an id such as n4; this command starts it."
             })
     static final class Add implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(paramLabel = "ID[=HOST[:PORT]]", description = "such as n4=10.0.0.4:8700")
+        @Parameters(
+                paramLabel = "ID[=HOST[:PORT]]",
+                description = "the new node, such as n4=10.0.0.4:8700")
         private String newcomer = "";
 
         @Override
@@ -115,13 +115,13 @@ public final class MembersCommand implements Runnable {
             name = "remove",
             mixinStandardHelpOptions = true,
             description = {
-                "Make a node no member any more. Leadership is handed over first if it leads.",
-                "Its process ends by itself; its data is of no use then."
+                "Remove a node.",
+                "A leader transfers leadership first. The node's process exits, and its data cannot be reused."
             })
     static final class Remove implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(paramLabel = "ID", description = "such as n4")
+        @Parameters(paramLabel = "ID", description = "node id, such as n4")
         private String id = "";
 
         @Override
@@ -141,20 +141,22 @@ public final class MembersCommand implements Runnable {
             name = "replace",
             mixinStandardHelpOptions = true,
             description = {
-                "Put a node in place of another, which may be lost; also when a node moves to"
-                        + " another address.",
-                "The new one has an id of its own and is started as for \"members add\"."
+                "Replace a node, such as one that is lost or changes its address.",
+                "The new node needs a new id, and is started as for \"members add\"."
             })
     static final class Replace implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(index = "0", paramLabel = "OLD", description = "such as n2")
+        @Parameters(
+                index = "0",
+                paramLabel = "OLD",
+                description = "the node to replace, such as n2")
         private String old = "";
 
         @Parameters(
                 index = "1",
                 paramLabel = "NEW[=HOST[:PORT]]",
-                description = "such as n4=10.0.0.4:8700")
+                description = "the new node, such as n4=10.0.0.4:8700")
         private String newcomer = "";
 
         @Override

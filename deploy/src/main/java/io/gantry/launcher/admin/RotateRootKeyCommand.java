@@ -15,8 +15,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
         name = "rotate-root",
         mixinStandardHelpOptions = true,
         description = {
-            "Replace the root key, and print the new one as a credentials file of the AWS tools.",
-            "Each node writes it to its root-credentials file. Tasks get new role credentials."
+            "Replace the root key.",
+            "Prints the new key as an AWS credentials file. Each node writes it to its root-credentials file, and tasks get new role credentials."
         })
 final class RotateRootKeyCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();
@@ -26,8 +26,7 @@ final class RotateRootKeyCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = Durations.Span.class,
             description =
-                    "how long the old key and the role credentials issued so far stay valid, such"
-                            + " as 6h; at most 30 days (default: they stop working at once)")
+                    "how long the old key and existing role credentials stay valid, such as 6h; at most 30 days (default: they expire immediately)")
     private Duration grace = Duration.ZERO;
 
     @Override

@@ -13,8 +13,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
         name = "rotate-secrets",
         mixinStandardHelpOptions = true,
         description = {
-            "Replace the key that encrypts secrets and parameters, and encrypt all values anew.",
-            "All nodes must be running. If it is interrupted, run it again."
+            "Replace the key that encrypts secrets and parameters.",
+            "Re-encrypts all values. All nodes must be running. If it is interrupted, run it again."
         })
 final class RotateSecretsKeyCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();

@@ -17,9 +17,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Turns TLS on, and shows how far it is. */
-@Command(
-        name = "tls",
-        description = "Turn TLS on, print the certificate authority, or show each node's TLS mode.")
+@Command(name = "tls", description = "Enable TLS, print the CA certificate or show TLS status.")
 public final class TlsCommand {
     /** Lets requests that began in one mode end, and workers reconnect, before the next step. */
     private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -27,8 +25,8 @@ public final class TlsCommand {
     @Command(
             name = "enable",
             description = {
-                "Turn TLS on while the installation serves. All nodes must be up. Safe to repeat.",
-                "Afterwards clients on other machines need https:// and the certificate authority. It stops before that while workers use plain HTTP."
+                "Enable TLS without downtime.",
+                "All nodes must be running. Safe to repeat. Afterwards, clients on other machines need https:// and the CA certificate. It stops short of requiring TLS while workers use plain HTTP."
             })
     int enable(
             @Mixin RemoteOptions remote,
@@ -36,7 +34,7 @@ public final class TlsCommand {
                             names = "--allow-plain",
                             description = "serve HTTPS, but keep accepting connections without TLS")
                     boolean allowPlain,
-            @Option(names = "--force", description = "require TLS even if that cuts off workers")
+            @Option(names = "--force", description = "require TLS even if that disconnects workers")
                     boolean force)
             throws InterruptedException {
         ApiClient api = remote.open().api();
@@ -65,10 +63,7 @@ public final class TlsCommand {
         };
     }
 
-    @Command(
-            name = "ca",
-            description =
-                    "Print the installation's certificate authority, for AWS_CA_BUNDLE and ca-file.")
+    @Command(name = "ca", description = "Print the CA certificate, for AWS_CA_BUNDLE and ca-file.")
     int ca(@Mixin RemoteOptions remote) {
         JsonNode ca = status(remote.open()).path("ca");
         if (!ca.isString()) {

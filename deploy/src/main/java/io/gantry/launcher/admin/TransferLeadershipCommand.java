@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "transfer-leadership",
         description = {
-            "Have another node of the control plane lead, as before the one that leads is serviced.",
-            "Requests wait for a moment meanwhile; none fails."
+            "Make another node the leader.",
+            "Use it before maintenance on the leader. Requests wait briefly; none fails."
         })
 public final class TransferLeadershipCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();
@@ -21,7 +21,7 @@ public final class TransferLeadershipCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "NODE",
-            description = "such as n2 (default: the one that is least behind)")
+            description = "the new leader, such as n2 (default: the node with the least lag)")
     private String node = "";
 
     @Override

@@ -22,31 +22,31 @@ final class WorkerKeyCommands {
             name = "create-key",
             mixinStandardHelpOptions = true,
             description = {
-                "Create the key of one worker, which can act only as that worker.",
-                "It is printed once, as the worker's credentials file."
+                "Create a key that can act only as one worker.",
+                "Prints the worker's credentials file; the secret is shown only once."
             })
     static final class Create implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(paramLabel = "NAME", description = "of the worker")
+        @Parameters(paramLabel = "NAME", description = "name of the worker")
         private String name = "";
 
         @Option(
                 names = "--account",
                 paramLabel = "ACCOUNT",
-                description = "twelve digits (default: the installation's own)")
+                description = "12-digit account id (default: the installation's account)")
         private String account = "";
 
         @Option(
                 names = "--instance",
                 paramLabel = "ID",
                 description =
-                        "ARN or id of a worker that is registered already; replaces its earlier key")
+                        "ARN or id of an already registered worker; replaces its previous key")
         private String instance = "";
 
         @Option(
                 names = "--other-accounts",
-                description = "let the worker offer to run Fargate tasks of other accounts")
+                description = "allow the worker to run Fargate tasks of other accounts")
         private boolean otherAccounts;
 
         @Override
@@ -68,7 +68,7 @@ final class WorkerKeyCommands {
     @Command(
             name = "keys",
             mixinStandardHelpOptions = true,
-            description = "List the keys of the workers of all clusters.")
+            description = "List the worker keys of all clusters.")
     static final class ListKeys implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
@@ -96,15 +96,15 @@ final class WorkerKeyCommands {
             name = "revoke",
             mixinStandardHelpOptions = true,
             description = {
-                "Revoke a worker's key, which cannot be undone.",
-                "The worker is disconnected and deregistered at once, and services replace its tasks."
+                "Revoke a worker's key permanently.",
+                "The worker is disconnected and deregistered immediately, and services replace its tasks."
             })
     static final class Revoke implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
         @Parameters(
                 paramLabel = "WORKER",
-                description = "its name, ARN or id, or the id of its key")
+                description = "name, ARN or id of the worker, or the id of its key")
         private String given = "";
 
         @Override

@@ -30,7 +30,9 @@ import software.amazon.awssdk.services.ecs.model.DescribeContainerInstancesRespo
 public final class WorkersCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-    @Option(names = "--json", description = "print JSON, as DescribeContainerInstances answers it")
+    @Option(
+            names = "--json",
+            description = "print JSON, in the format of DescribeContainerInstances")
     private boolean json;
 
     @Override

@@ -8,8 +8,8 @@ import picocli.CommandLine.Model.CommandSpec;
 @Command(
         name = "backup",
         description = {
-            "Create, list, verify or restore backups of the control plane in the object store.",
-            "Backups are encrypted with the file secrets-key: keep a copy of it elsewhere."
+            "Create, list, verify or restore control plane backups.",
+            "Backups are kept in the object store, encrypted with the file secrets-key. Keep a copy of that file elsewhere."
         },
         subcommands = {
             BackupCreateCommand.class,

@@ -15,8 +15,10 @@ import tools.jackson.databind.node.JsonNodeFactory;
 /** Has a running control plane write a backup. */
 @Command(
         name = "create",
-        description =
-                "Write a backup of the running control plane to its object store, with everything that was acknowledged before the call.")
+        description = {
+            "Back up the running control plane to its object store.",
+            "The backup includes every write acknowledged before this command."
+        })
 final class BackupCreateCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();
 

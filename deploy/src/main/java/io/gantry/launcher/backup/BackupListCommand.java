@@ -13,7 +13,10 @@ import picocli.CommandLine.Mixin;
 /** Lists the backups of an object store. */
 @Command(
         name = "list",
-        description = "List the backups in the object store, oldest first. No node needs to run.")
+        description = {
+            "List the backups in the object store, oldest first.",
+            "Needs no running node."
+        })
 final class BackupListCommand implements Callable<Integer> {
     @Mixin private final BackupStoreOptions store = new BackupStoreOptions();
 

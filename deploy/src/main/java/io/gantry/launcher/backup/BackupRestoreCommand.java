@@ -33,8 +33,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Command(
         name = "restore",
         description = {
-            "Verify a backup and prepare nodes that have not run yet to start from it: those of this machine's installation, which \"gantry up\" then starts, or others.",
-            "Nothing is restored over existing data, and the object store is only read."
+            "Restore a backup into new nodes.",
+            "Verifies the backup, then prepares the local installation for \"gantry up\", or the nodes given with --data-dir. It never overwrites existing data, and only reads the object store."
         })
 final class BackupRestoreCommand implements Callable<Integer> {
     @Mixin private final BackupSelection selection = new BackupSelection();
@@ -44,7 +44,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             names = "--data-dir",
             paramLabel = "DIRECTORY",
             description =
-                    "data directory of a node that has not run yet, instead of this machine's installation; may be given several times")
+                    "data directory of a new node, instead of the local installation; repeatable")
     private List<Path> directories = new ArrayList<>();
 
     @Option(
@@ -55,7 +55,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     @Option(
             names = "--workers-lost",
             description =
-                    "deregister all workers of the backup and revoke their keys, so that services get new tasks at once; implied if this machine's installation was wiped")
+                    "deregister the backup's workers and revoke their keys, so that services replace their tasks immediately; implied if the local installation was wiped")
     private boolean workersLost;
 
     @Override

@@ -22,7 +22,7 @@ final class BackupSelection {
 
     @Mixin private final BackupStoreOptions store = new BackupStoreOptions();
 
-    @Parameters(paramLabel = "ID", arity = "0..1", description = "a backup (default: the latest)")
+    @Parameters(paramLabel = "ID", arity = "0..1", description = "backup id (default: the latest)")
     private @Nullable String id;
 
     @Option(

@@ -30,13 +30,13 @@ final class BackupStoreOptions {
             names = "--config",
             paramLabel = "FILE",
             description =
-                    "a node's settings, which name the object store; the variables GANTRY_OBJECT_STORE... override them (default: those of this machine's first node)")
+                    "node configuration that names the object store; GANTRY_OBJECT_STORE* variables override it (default: that of the first local node)")
     private @Nullable Path file;
 
     @Option(
             names = "--blobs",
             paramLabel = "DIRECTORY",
-            description = "read the embedded store from this copy of a node's directory blobs")
+            description = "read the embedded store from this copy of a node's blobs directory")
     private @Nullable Path blobs;
 
     /** Work on the store. */

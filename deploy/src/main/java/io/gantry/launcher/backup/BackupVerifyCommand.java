@@ -10,8 +10,10 @@ import picocli.CommandLine.Mixin;
 /** Checks that a backup can be restored. */
 @Command(
         name = "verify",
-        description =
-                "Restore a backup into scratch space, compare it with what was saved, and check that the store has all blobs that it refers to. No node needs to run.")
+        description = {
+            "Check that a backup can be restored.",
+            "Restores it into a temporary directory, compares it with its manifest, and checks that the store has every blob that it refers to. Needs no running node."
+        })
 final class BackupVerifyCommand implements Callable<Integer> {
     @Mixin private final BackupSelection selection = new BackupSelection();
 

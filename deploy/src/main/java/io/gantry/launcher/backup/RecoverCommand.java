@@ -34,13 +34,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "recover",
         description = {
-            "When most nodes of a control plane are lost for good: make what one survivor has the"
-                    + " beginning of a new one, of which it is the only node.",
-            "Run it on each survivor first, without accepting anything, and recover the one whose"
-                    + " last entry has the greatest term, then index. Acknowledged writes that only"
-                    + " the lost nodes had are gone.",
-            "The node must be stopped. Afterwards start it, and add new nodes with \"gantry members"
-                    + " add\"."
+            "Recover from the permanent loss of most nodes.",
+            "Turns one surviving node into a new single-node control plane. Acknowledged writes that only the lost nodes had are lost.",
+            "First run it on each survivor without confirming, then recover the one whose last log entry has the highest term, then index.",
+            "The node must be stopped. Afterwards start it, and add nodes with \"gantry members add\"."
         })
 public final class RecoverCommand implements Callable<Integer> {
     private static final String WORD = "recover";
@@ -50,13 +47,13 @@ public final class RecoverCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "NODE",
-            description = "of the installation of this machine, such as n1")
+            description = "a node of the local installation, such as n1")
     private @Nullable String name;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "settings of the node, if it is none of this machine's installation")
+            description = "configuration of a node outside the local installation")
     private @Nullable Path config;
 
     @Option(
@@ -64,8 +61,7 @@ public final class RecoverCommand implements Callable<Integer> {
             paramLabel = "WHERE",
             split = ",",
             description =
-                    "another survivor: its data directory, or host:port if it runs; refuses to"
-                            + " recover from a node that has less")
+                    "another survivor's data directory, or its host:port if it is running; the command fails if that node has a more recent log")
     private List<String> compare = new ArrayList<>();
 
     @Option(

@@ -8,9 +8,8 @@ import picocli.CommandLine.Model.CommandSpec;
 @Command(
         name = "snapshot",
         description = {
-            "Save all that the control plane knows to a file, look at such a file, or begin anew"
-                    + " with it.",
-            "A snapshot holds the root key of the installation: keep it as you keep the key."
+            "Save, inspect or restore a control plane snapshot.",
+            "A snapshot file contains the installation's root key: protect it like the key."
         },
         subcommands = {
             SnapshotSaveCommand.class,

@@ -12,10 +12,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "inspect",
         mixinStandardHelpOptions = true,
-        description = "Check a snapshot from one end to the other and tell what is in it.")
+        description = "Verify a snapshot and summarize its contents.")
 final class SnapshotInspectCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "FILE", description = "a saved snapshot, or one of a node's own")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "a saved snapshot, or one from a node's data directory")
     private Path file = Path.of("");
 
     @Override

@@ -23,10 +23,8 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         mixinStandardHelpOptions = true,
         description = {
-            "Let a new installation begin with a snapshot: the one of this machine, which \"gantry"
-                    + " up\" then starts, or nodes with other data directories.",
-            "Nothing is restored over data that is there, and nothing is changed if the file is"
-                    + " not sound."
+            "Restore a snapshot into a new installation.",
+            "Prepares the local installation for \"gantry up\", or the nodes given with --data-dir. It never overwrites existing data, and changes nothing if the file is corrupt."
         })
 final class SnapshotRestoreCommand implements Callable<Integer> {
     private static final String WHAT_HAPPENS =
@@ -54,10 +52,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
             names = "--data-dir",
             paramLabel = "DIRECTORY",
             description = {
-                "data directory of a node that has not run yet, instead of this machine's"
-                        + " installation; may be given several times",
-                "Restore the same file for all nodes of a new group, at least for most of them,"
-                        + " before the first one starts; the others are sent the state."
+                "data directory of a new node, instead of the local installation; repeatable",
+                "Restore the same file on a majority of the nodes before the first one starts; the others receive the state through replication."
             })
     private List<Path> directories = new ArrayList<>();
 

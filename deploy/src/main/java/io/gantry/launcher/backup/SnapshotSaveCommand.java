@@ -25,17 +25,17 @@ import tools.jackson.databind.node.JsonNodeFactory;
         name = "save",
         mixinStandardHelpOptions = true,
         description = {
-            "Save the state of a running control plane to a file: everything that was acknowledged"
-                    + " before the call, as of one entry of the log. Work goes on meanwhile.",
-            "The file holds the root key, and only its owner can read it."
+            "Save the state of a running control plane to a file.",
+            "The snapshot is consistent and includes every write acknowledged before this command. The control plane keeps serving.",
+            "The file contains the root key, and only its owner can read it."
         })
 final class SnapshotSaveCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-    @Parameters(paramLabel = "FILE", description = "where to save it")
+    @Parameters(paramLabel = "FILE", description = "file to write")
     private Path file = Path.of("");
 
-    @Option(names = "--force", description = "replace the file if it is there")
+    @Option(names = "--force", description = "overwrite an existing file")
     private boolean force;
 
     @Override

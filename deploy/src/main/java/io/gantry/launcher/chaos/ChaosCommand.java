@@ -19,20 +19,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "chaos",
         description = {
-            "Break a part of this machine's installation for a while, under a steady load of API"
-                    + " calls, and report how the rest copes.",
+            "Inject faults under load and report their effect.",
             "",
-            "Four clients read and write at all nodes, 80 calls a second in all; what fails is"
-                    + " tried twice more at other nodes, as SDKs do. If there is no service to"
-                    + " watch, one of a few idle tasks is made for the time. Faults are always"
-                    + " undone: after --for, on Ctrl-C, and by the next gantry command if this one"
-                    + " is killed.",
+            "Four clients send 80 read and write calls per second to all nodes of the local installation, and retry a failed call twice on other nodes, as SDKs do. If there is no service to watch, a temporary one is created. Faults are always undone: after --for, on Ctrl-C, or by the next gantry command if this one is killed.",
             "",
-            "DETECTED: the others follow another leader, or the worker counts as disconnected."
-                    + " RECOVERED: a write begun after the fault succeeded; of workers, their tasks"
-                    + " run elsewhere, or they are back. WRITE GAP: the longest time between two"
-                    + " acknowledged writes. REPLACED: new tasks of services. WELL AFTER: from the"
-                    + " end of the fault until all nodes, workers and services are complete.",
+            "DETECTED: the other nodes follow a new leader, or the worker is marked disconnected. RECOVERED: a write sent after the fault succeeded; for workers, their tasks run elsewhere or they are back. WRITE GAP: the longest time between two acknowledged writes. REPLACED: service tasks that were replaced. WELL AFTER: the time from the end of the fault until all nodes, workers and services are healthy.",
             "",
             "Examples:",
             "  gantry chaos kill leader --times 20 --for 3s",
@@ -59,9 +50,7 @@ public final class ChaosCommand implements Runnable {
     }
 
     /** {@code gantry chaos kill}. */
-    @Command(
-            name = "kill",
-            description = "SIGKILL; the process is started again after the time of --for.")
+    @Command(name = "kill", description = "Send SIGKILL, and restart the process after --for.")
     static final class Kill implements Callable<Integer> {
         @Mixin private final ChaosOptions options = new ChaosOptions();
 
@@ -74,9 +63,7 @@ public final class ChaosCommand implements Runnable {
     /** {@code gantry chaos pause}. */
     @Command(
             name = "pause",
-            description =
-                    "SIGSTOP, and SIGCONT after the time of --for. Tasks of a worker run on, as"
-                            + " they are processes of their own.")
+            description = "Send SIGSTOP, and SIGCONT after --for. A worker's tasks keep running.")
     static final class Pause implements Callable<Integer> {
         @Mixin private final ChaosOptions options = new ChaosOptions();
 
@@ -90,10 +77,9 @@ public final class ChaosCommand implements Runnable {
     @Command(
             name = "partition",
             description = {
-                "Lose all packets between the named nodes and the others, also on connections that"
-                        + " are open. Clients still reach all nodes, and workers their engines.",
-                "Needs root and nft (Debian: apt-get install nftables), and an installation that"
-                        + " root started."
+                "Drop all packets between the named nodes and the others.",
+                "This includes open connections. Clients still reach all nodes, and workers their engines.",
+                "Needs root, nft (Debian: apt-get install nftables), and an installation started by root."
             })
     static final class Partition implements Callable<Integer> {
         @Mixin private final ChaosOptions options = new ChaosOptions();
@@ -102,13 +88,13 @@ public final class ChaosCommand implements Runnable {
                 names = "--from",
                 paramLabel = "NODE",
                 split = ",",
-                description = "the other side of the cut, such as n2,w1 (default: all others)")
+                description =
+                        "the other side of the partition, such as n2,w1 (default: all others)")
         private List<String> from = new ArrayList<>();
 
         @Option(
                 names = "--one-way",
-                description =
-                        "only what the named nodes send is lost; what is sent to them arrives")
+                description = "drop only the packets that the named nodes send")
         private boolean oneWay;
 
         @Override
@@ -122,8 +108,8 @@ public final class ChaosCommand implements Runnable {
     @Command(
             name = "slow-disk",
             description = {
-                "Delay each fsync and its like.",
-                "Needs strace (Debian: apt-get install strace) and the right to trace the processes."
+                "Delay fsync and similar system calls.",
+                "Needs strace (Debian: apt-get install strace) and permission to trace the processes."
             })
     static final class SlowDisks implements Callable<Integer> {
         @Mixin private final ChaosOptions options = new ChaosOptions();
@@ -133,7 +119,7 @@ public final class ChaosCommand implements Runnable {
                 paramLabel = "DURATION",
                 converter = Durations.Span.class,
                 defaultValue = "200ms",
-                description = "of each fsync (default: ${DEFAULT-VALUE})")
+                description = "delay of each fsync (default: ${DEFAULT-VALUE})")
         private Duration delay = Duration.ofMillis(200);
 
         @Override
@@ -152,9 +138,8 @@ public final class ChaosCommand implements Runnable {
     @Command(
             name = "clock-skew",
             description = {
-                "Shift the wall clock that Gantry's own code of the process sees, within a second"
-                        + " of the fault; measured time goes on as ever.",
-                "Container engines and tasks keep the machine's clock."
+                "Shift the wall clock of a node or worker.",
+                "Takes effect within a second. The monotonic clock, container engines and tasks are unaffected."
             })
     static final class ClockSkew implements Callable<Integer> {
         @Mixin private final ChaosOptions options = new ChaosOptions();
@@ -164,7 +149,7 @@ public final class ChaosCommand implements Runnable {
                 paramLabel = "DURATION",
                 converter = Durations.Span.class,
                 defaultValue = "1m",
-                description = "such as 90s or -10m (default: ${DEFAULT-VALUE})")
+                description = "clock offset, such as 90s or -10m (default: ${DEFAULT-VALUE})")
         private Duration by = Duration.ofMinutes(1);
 
         @Override
@@ -179,9 +164,7 @@ public final class ChaosCommand implements Runnable {
     }
 
     /** {@code gantry chaos heal}. */
-    @Command(
-            name = "heal",
-            description = "Undo what a chaos command left behind that was killed itself.")
+    @Command(name = "heal", description = "Undo the faults of a chaos command that was killed.")
     static final class Heal implements Callable<Integer> {
         @Mixin private final HomeOption home = new HomeOption();
 

@@ -29,8 +29,7 @@ final class ChaosOptions {
             arity = "1..*",
             paramLabel = "NODE",
             description =
-                    "n1, w2 ..., leader, any-node (of the control plane) or any-worker, drawn anew"
-                            + " in each round; several are hit at the same time")
+                    "a name such as n1 or w2, or leader, any-node or any-worker, which are resolved in each round; several targets are hit at once")
     private List<String> words = new ArrayList<>();
 
     @Option(
@@ -38,14 +37,14 @@ final class ChaosOptions {
             paramLabel = "DURATION",
             converter = Durations.Span.class,
             defaultValue = "30s",
-            description = "after which the fault is undone (default: ${DEFAULT-VALUE})")
+            description = "duration of the fault (default: ${DEFAULT-VALUE})")
     private Duration duration = Duration.ofSeconds(30);
 
     @Option(
             names = "--times",
             paramLabel = "N",
             defaultValue = "1",
-            description = "how many rounds, up to 1000 (default: ${DEFAULT-VALUE})")
+            description = "number of rounds, up to 1000 (default: ${DEFAULT-VALUE})")
     private int times = 1;
 
     @Option(
@@ -53,8 +52,7 @@ final class ChaosOptions {
             paramLabel = "DURATION",
             converter = Durations.Span.class,
             description =
-                    "from one fault to the next, or later if not all is well by then (default: as"
-                            + " soon as all is well)")
+                    "minimum interval between faults; each round also waits for recovery (default: as soon as recovered)")
     private @Nullable Duration every;
 
     @Option(names = "--json", description = "print the report as JSON; progress goes to stderr")

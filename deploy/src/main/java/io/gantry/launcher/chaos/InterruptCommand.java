@@ -17,22 +17,20 @@ import tools.jackson.databind.node.JsonNodeFactory;
 @Command(
         name = "interrupt",
         description = {
-            "Take back the capacity of a worker as if it were spot capacity: it is set to DRAINING.",
-            "What still runs on it when the notice is over is stopped (SpotInterruption).",
-            "'gantry drain WORKER --undo' calls it off."
+            "Simulate a spot interruption of a worker.",
+            "Sets the worker to DRAINING, and stops its remaining tasks (SpotInterruption) when the notice expires.",
+            "\"gantry drain WORKER --undo\" cancels it."
         })
 public final class InterruptCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-    @Parameters(
-            paramLabel = "WORKER",
-            description = "its ARN, id, the beginning of its id, or its name")
+    @Parameters(paramLabel = "WORKER", description = "name, ARN, id or id prefix of the worker")
     private String name = "";
 
     @Option(
             names = "--notice",
             paramLabel = "SECONDS",
-            description = "how long its tasks go on (default: ${DEFAULT-VALUE})")
+            description = "time until its tasks are stopped (default: ${DEFAULT-VALUE})")
     private int noticeSeconds = 120;
 
     @Override

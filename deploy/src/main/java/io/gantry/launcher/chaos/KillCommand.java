@@ -18,13 +18,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "kill",
         description = {
-            "Kill nodes or workers with SIGKILL, to see how the rest copes.",
+            "Kill local nodes or workers with SIGKILL.",
             "\"gantry up\" starts them again."
         })
 public final class KillCommand implements Callable<Integer> {
     @Mixin private final HomeOption home = new HomeOption();
 
-    @Parameters(arity = "1..*", paramLabel = "NODE", description = "such as n1 or w2")
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "NODE",
+            description = "node or worker, such as n1 or w2")
     private List<String> names = List.of();
 
     @Override

@@ -29,8 +29,8 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "faults",
         description = {
-            "Let requests of clients fail or wait, to see what clients make of it.",
-            "Holds on all nodes until it is removed or ends; operators are always served."
+            "Fail or delay API requests, to test clients.",
+            "A fault applies on all nodes until it is removed or expires. Operator calls are never affected."
         },
         subcommands = {
             RequestFaultsCommand.Add.class,
@@ -97,9 +97,8 @@ public final class RequestFaultsCommand implements Runnable {
             name = "add",
             mixinStandardHelpOptions = true,
             description = {
-                "Let requests fail, wait, or both, from now on.",
-                "The answer to a request that was hit names the fault in its header"
-                        + " x-gantry-fault."
+                "Add a fault that fails requests, delays them, or both.",
+                "An affected response names the fault in its x-gantry-fault header."
             })
     static final class Add implements Callable<Integer> {
         @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
@@ -110,45 +109,41 @@ public final class RequestFaultsCommand implements Runnable {
                 names = "--operation",
                 paramLabel = "NAME",
                 description =
-                        "such as RunTask, Describe*, logs:TagResource, logs:* or * for all (default: ${DEFAULT-VALUE}); with"
-                                + " --cluster only requests that name that cluster")
+                        "operations to affect, such as RunTask, Describe*, logs:TagResource, logs:* or * (default: ${DEFAULT-VALUE}); with --cluster, only requests that name that cluster")
         private String operation = "*";
 
         @Option(
                 names = "--error",
                 paramLabel = "NAME",
                 description =
-                        "any error of the service, such as ClusterNotFoundException, or one that all"
-                                + " have, such as ThrottlingException or ServiceUnavailable;"
-                                + " connection-reset closes the connection, lost-response does so"
-                                + " after the request was carried out")
+                        "error to return: one of the service, such as ClusterNotFoundException, or a common one, such as ThrottlingException or ServiceUnavailable; connection-reset closes the connection, and lost-response closes it after executing the request")
         private String error = "";
 
         @Option(
                 names = "--rate",
                 paramLabel = "SHARE",
-                description = "share of the requests that are hit (default: ${DEFAULT-VALUE})")
+                description = "fraction of the requests to affect (default: ${DEFAULT-VALUE})")
         private double rate = 1;
 
         @Option(
                 names = "--latency",
                 paramLabel = "TIME",
-                description = "how long they wait, such as 300ms or 100ms..2s")
+                description = "delay to add, such as 300ms or 100ms..2s")
         private String latency = "";
 
         @Option(
                 names = "--for",
                 paramLabel = "TIME",
-                description = "ends by itself after that time, such as 10m")
+                description = "expire after this time, such as 10m")
         private String lasts = "";
 
         @Option(
                 names = "--times",
                 paramLabel = "N",
-                description = "ends by itself after it has hit so many requests")
+                description = "expire after affecting this many requests")
         private @Nullable Integer times;
 
-        @Option(names = "--agents", description = "hit calls of workers and agents, too")
+        @Option(names = "--agents", description = "also affect calls from workers and agents")
         private boolean agents;
 
         @Override
@@ -179,7 +174,7 @@ public final class RequestFaultsCommand implements Runnable {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "Show the faults that are in force.")
+            description = "List the active faults.")
     static final class ListFaults implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
@@ -201,14 +196,17 @@ public final class RequestFaultsCommand implements Runnable {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "End a fault, or --all.")
+            description = "Remove one fault, or all.")
     static final class Remove implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(paramLabel = "ID", arity = "0..1", description = "as 'faults list' shows it")
+        @Parameters(
+                paramLabel = "ID",
+                arity = "0..1",
+                description = "fault id, from \"gantry faults list\"")
         private String id = "";
 
-        @Option(names = "--all", description = "end all of them")
+        @Option(names = "--all", description = "remove all faults")
         private boolean all;
 
         @Override

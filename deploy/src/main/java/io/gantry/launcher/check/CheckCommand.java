@@ -24,7 +24,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** Reports what of a user's files runs on Gantry. */
 @Command(
         name = "check",
-        description = "Report what of your AWS files runs here, is only stored or is missing.",
+        description = {
+            "Check task definitions, templates and Terraform plans.",
+            "Reports which of their features Gantry runs, only stores, or lacks. Needs no installation."
+        },
         footer =
                 "%nExits with 0 if nothing is missing, 1 if something is, and 2 if a file is invalid or cannot be read.")
 public final class CheckCommand implements Callable<Integer> {
@@ -34,16 +37,16 @@ public final class CheckCommand implements Callable<Integer> {
             paramLabel = "PATH",
             arity = "1..*",
             description =
-                    "A task definition, a CloudFormation template, the output of 'terraform show -json PLAN', or a directory of them such as cdk.out.")
+                    "a task definition, a CloudFormation template, the output of 'terraform show -json PLAN', or a directory of them such as cdk.out")
     private List<Path> paths = new ArrayList<>();
 
     @Option(
             names = "--parameter",
             paramLabel = "NAME=VALUE",
-            description = "The value of a template's parameter, instead of its default.")
+            description = "value of a template parameter, instead of its default")
     private Map<String, String> parameters = new LinkedHashMap<>();
 
-    @Option(names = "--json", description = "Print JSON.")
+    @Option(names = "--json", description = "print JSON")
     private boolean json;
 
     @Override

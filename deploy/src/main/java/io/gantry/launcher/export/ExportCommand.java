@@ -21,8 +21,8 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 @Command(
         name = "export",
         description = {
-            "Write a cluster with its services, networks, load balancers and scaling as a CloudFormation template or as Terraform with import blocks.",
-            "It reads no secret values. Standard error lists what must exist and what was left out."
+            "Export a cluster as CloudFormation or Terraform.",
+            "Includes its services, networks, load balancers and scaling; Terraform output has import blocks. It reads no secret values. Standard error lists prerequisites and what was left out."
         })
 public final class ExportCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();

@@ -38,7 +38,8 @@ final class HostOptions {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "of the node or worker (default: from its address, such as ip-10-0-0-1)")
+            description =
+                    "name of the node or worker (default: derived from its address, such as ip-10-0-0-1)")
     private @Nullable String name;
 
     @Option(

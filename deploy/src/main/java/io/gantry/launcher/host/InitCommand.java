@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "init",
         description = {
-            "Found an installation with TLS, with this machine as its first node.",
-            "Prints the commands that join other machines. Run again, it starts the node if it is stopped and prints new tokens."
+            "Create a multi-machine installation with TLS.",
+            "Makes this machine the first node, and prints the commands that join other machines. If run again, it starts the node if it is stopped, and prints new tokens."
         })
 public final class InitCommand implements Callable<Integer> {
     @Mixin private final HostOptions host = new HostOptions();

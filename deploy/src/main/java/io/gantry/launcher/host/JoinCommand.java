@@ -25,22 +25,23 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "join",
         description = {
-            "Make this machine a node or a worker of an installation.",
-            "\"gantry init\" and \"gantry token\" print the whole command. Run again, it finishes what is left and changes no file."
+            "Add this machine to an installation as a node or worker.",
+            "\"gantry init\" and \"gantry token\" print the full command. If run again, it completes the remaining steps and changes no file."
         })
 public final class JoinCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NODE",
             arity = "1",
             split = ",",
-            description = "HOST:PORT of nodes of the installation")
+            description = "HOST:PORT of existing nodes")
     private List<String> addresses = new ArrayList<>();
 
     @Option(
             names = "--token",
             required = true,
             paramLabel = "TOKEN",
-            description = "says whether this becomes a node or a worker")
+            description =
+                    "join token, which determines whether this machine becomes a node or a worker")
     private String text = "";
 
     @Mixin private final HostOptions host = new HostOptions();

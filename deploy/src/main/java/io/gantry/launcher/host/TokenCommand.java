@@ -24,7 +24,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
         name = "token",
         description = {
             "Print a \"gantry join\" command with a new token.",
-            "Until it expires, the token joins any number of machines. A node's token is as powerful as the root key."
+            "The token joins any number of machines until it expires. A node token is as powerful as the root key."
         })
 public final class TokenCommand implements Callable<Integer> {
     static final Duration DEFAULT_LIFETIME = Duration.ofHours(1);
@@ -38,7 +38,7 @@ public final class TokenCommand implements Callable<Integer> {
             names = "--expires",
             paramLabel = "TIME",
             converter = Durations.Span.class,
-            description = "how long it is valid; at most 30 days (default: 1h)")
+            description = "lifetime of the token; at most 30 days (default: 1h)")
     private Duration lifetime = DEFAULT_LIFETIME;
 
     @Override

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "down",
         description = {
-            "Stop all processes and tasks of this machine's installation; data is kept.",
-            "The next \"gantry up\" brings the services back."
+            "Stop the local installation and its tasks.",
+            "Data is kept, and the next \"gantry up\" restarts the services."
         })
 public final class DownCommand implements Callable<Integer> {
     private static final Duration LIMIT =
@@ -37,7 +37,7 @@ public final class DownCommand implements Callable<Integer> {
 
     @Mixin private final HomeOption home = new HomeOption();
 
-    @Option(names = "--wipe", description = "remove all data too")
+    @Option(names = "--wipe", description = "also delete all data")
     private boolean wipe;
 
     @Override

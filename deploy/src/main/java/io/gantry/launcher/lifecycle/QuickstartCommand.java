@@ -19,9 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** From nothing to a service that answers. */
-@Command(
-        name = "quickstart",
-        description = "Start everything, deploy a sample web service and call it.")
+@Command(name = "quickstart", description = "Start Gantry and deploy a sample web service.")
 public final class QuickstartCommand implements Callable<Integer> {
     @Mixin private final HomeOption home = new HomeOption();
     @Mixin private final ShapeOptions shape = new ShapeOptions();

@@ -19,9 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restart",
         description = {
-            "Restart nodes and workers one after the other, with this very build of the program.",
-            "A node that leads hands leadership over first, and the next one has its turn when the"
-                    + " one before has caught up. Tasks run on while their worker restarts."
+            "Restart local nodes and workers one at a time.",
+            "They restart with the current build. A leader transfers leadership first, and each node catches up before the next restarts. Tasks keep running while their worker restarts."
         })
 public final class RestartCommand implements Callable<Integer> {
     @Mixin private final HomeOption home = new HomeOption();
@@ -29,7 +28,7 @@ public final class RestartCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "NODE",
-            description = "such as n1 or w2 (default: all nodes, then all workers)")
+            description = "node or worker, such as n1 or w2 (default: all nodes, then all workers)")
     private List<String> names = List.of();
 
     @Override

@@ -11,7 +11,7 @@ public final class BalancerRangeOption {
             names = "--balancer-range",
             paramLabel = "CIDR",
             description =
-                    "free addresses of the LAN for load balancers, /24 to /30, the same for all its workers; they need keepalived")
+                    "unused LAN addresses for load balancers, /24 to /30, the same for all workers on the LAN; needs keepalived")
     private @Nullable String range;
 
     /** Null if it is not given. */

@@ -14,17 +14,14 @@ public final class ChoiceOptions {
             names = "--credentials",
             paramLabel = "FILE",
             description =
-                    "key of the account that is meant, in a file as nodes write it (default: the"
-                            + " installation's own, or with --endpoint $AWS_ACCESS_KEY_ID and"
-                            + " $AWS_SECRET_ACCESS_KEY, or $AWS_SHARED_CREDENTIALS_FILE)")
+                    "AWS credentials file, whose key selects the account (default: the installation's root key; with --endpoint, $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY, or $AWS_SHARED_CREDENTIALS_FILE)")
     private @Nullable Path file;
 
     @Option(
             names = "--region",
             paramLabel = "REGION",
             description =
-                    "region that is meant (default: the installation's own, or with --endpoint"
-                            + " $AWS_REGION)")
+                    "region to use (default: the installation's region; with --endpoint, $AWS_REGION)")
     private @Nullable String region;
 
     /** The key that was named; null if none was. */

@@ -24,15 +24,14 @@ public final class EndpointOptions {
             paramLabel = "URL",
             split = ",",
             description =
-                    "nodes of a control plane elsewhere, tried one after the other (default: the"
-                            + " installation of this machine, or $AWS_ENDPOINT_URL)")
+                    "nodes of a remote installation, tried in order (default: the local installation, else $AWS_ENDPOINT_URL)")
     private List<String> endpoints = new ArrayList<>();
 
     @Option(
             names = "--ca-file",
             paramLabel = "FILE",
             description =
-                    "certificate authority to trust for https endpoints (default: $GANTRY_CA_FILE or $AWS_CA_BUNDLE)")
+                    "CA certificate to trust for HTTPS (default: $GANTRY_CA_FILE or $AWS_CA_BUNDLE)")
     private @Nullable Path caFile;
 
     public boolean isNamed() {

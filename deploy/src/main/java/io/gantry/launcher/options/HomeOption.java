@@ -12,8 +12,7 @@ public final class HomeOption {
             names = "--home",
             paramLabel = "DIRECTORY",
             description =
-                    "where the installation keeps its files (default: $GANTRY_HOME, or .gantry"
-                            + " beside the script, or of your home for an installed package)")
+                    "directory of the local installation (default: $GANTRY_HOME, else .gantry in the checkout, or ~/.gantry for a package)")
     private @Nullable Path home;
 
     public Layout layout() {

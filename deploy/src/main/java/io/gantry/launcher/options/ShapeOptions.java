@@ -17,13 +17,13 @@ public final class ShapeOptions {
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "the first of ten ports per process (default: 8700)")
+            description = "first port; each process takes a block of ten (default: 8700)")
     private @Nullable Integer port;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "of the control plane, an odd number up to 7 (default: 3)")
+            description = "control plane nodes, an odd number up to 7 (default: 3)")
     private @Nullable Integer nodes;
 
     @Option(names = "--workers", paramLabel = "N", description = "workers, up to 50 (default: 2)")
@@ -33,7 +33,7 @@ public final class ShapeOptions {
             names = "--engine",
             paramLabel = "ENGINE",
             description =
-                    "docker (also Podman), process, or auto: docker if it answers (default: auto)")
+                    "docker (also Podman), process, or auto: docker if it is available (default: auto)")
     private String engine = "auto";
 
     /**

@@ -14,8 +14,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 @Command(
         name = "advise",
         description = {
-            "Recommend CPU and memory for each service from measured use, and say how many workers would do.",
-            "It reads up to 7 days since each service's latest deployment, and changes nothing."
+            "Recommend task sizes and a number of workers.",
+            "Uses the measured CPU and memory of up to 7 days since each service's latest deployment. Changes nothing."
         })
 public final class AdviseCommand implements Callable<Integer> {
     private static final int MINUTES_PER_DAY = 1_440;
@@ -25,7 +25,8 @@ public final class AdviseCommand implements Callable<Integer> {
     @Option(
             names = "--min-minutes",
             paramLabel = "N",
-            description = "the least data for a recommendation (default: ${DEFAULT-VALUE})")
+            description =
+                    "minimum minutes of data for a recommendation (default: ${DEFAULT-VALUE})")
     private int minMinutes = 60;
 
     @Override

@@ -33,60 +33,57 @@ final class ForecastOptions {
     @Option(
             names = "--from",
             paramLabel = "SNAPSHOT",
-            description = "a file that \"gantry snapshot save\" wrote, or a node for itself")
+            description =
+                    "a file from \"gantry snapshot save\", or a snapshot from a node's data directory")
     private @Nullable Path snapshot;
 
     @Option(
             names = "--fail",
             paramLabel = "MACHINES[@TIME]",
             description = {
-                "machines that lose their power and never come back: zone=NAME, instance=ID or"
-                        + " attribute:NAME=VALUE; may be given several times",
-                "TIME, such as 5m, counts from the snapshot (default: 1m, for --drain and --deploy"
-                        + " too)"
+                "workers that fail permanently: zone=NAME, instance=ID or attribute:NAME=VALUE; repeatable",
+                "TIME, such as 5m, counts from the snapshot (default: 1m, also for --drain and --deploy)"
             })
     private List<String> failures = new ArrayList<>();
 
     @Option(
             names = "--drain",
             paramLabel = "MACHINES[@TIME]",
-            description = "machines that are drained; may be given several times")
+            description = "workers to drain; repeatable")
     private List<String> drains = new ArrayList<>();
 
     @Option(
             names = "--deploy",
             paramLabel = "FILE[@TIME]",
             description =
-                    "a request as --cli-input-json of \"aws ecs\" takes it, of update-service,"
-                            + " create-service or register-task-definition; after the latter all"
-                            + " services of the family are updated. May be given several times")
+                    "a --cli-input-json file for \"aws ecs\" update-service, create-service or register-task-definition; the last also updates all services of the family; repeatable")
     private List<String> deployments = new ArrayList<>();
 
     @Option(
             names = "--pull",
             paramLabel = "TIME",
             converter = Durations.Span.class,
-            description = "to pull an image that a machine does not have (default: 10s)")
+            description = "time to pull an image that a worker lacks (default: 10s)")
     private Duration pull = Duration.ofSeconds(10);
 
     @Option(
             names = "--start",
             paramLabel = "TIME",
             converter = Durations.Span.class,
-            description = "to start a container (default: 1s)")
+            description = "time to start a container (default: 1s)")
     private Duration start = Duration.ofSeconds(1);
 
     @Option(
             names = "--healthy",
             paramLabel = "TIME",
             converter = Durations.Span.class,
-            description = "until health checks succeed, where there are any (default: 30s)")
+            description = "time until health checks pass, if there are any (default: 30s)")
     private Duration healthy = Duration.ofSeconds(30);
 
     @Option(
             names = "--missing",
             paramLabel = "IMAGE",
-            description = "an image that cannot be pulled; may be given several times")
+            description = "an image that cannot be pulled; repeatable")
     private List<String> missing = new ArrayList<>();
 
     @Option(names = "--json", description = "print the report as JSON; --trace goes to stderr")

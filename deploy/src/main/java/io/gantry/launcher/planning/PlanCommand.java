@@ -23,11 +23,9 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "plan",
         description = {
-            "Show what would happen if a service were updated or a worker drained: which tasks would"
-                    + " start and stop where, in which order, and what the services would say.",
-            "Nothing is done. It is worked out by the scheduler itself on a copy of the cluster, as"
-                    + " if all tasks started, stopped and passed their health checks within ten"
-                    + " seconds."
+            "Preview a service update or a worker drain.",
+            "Shows which tasks would start and stop, where and in which order, and the service events.",
+            "Changes nothing: the scheduler runs on a copy of the cluster, and assumes that tasks start, stop and pass health checks within ten seconds."
         },
         subcommands = {PlanCommand.UpdateService.class, PlanCommand.Drain.class})
 public final class PlanCommand implements Runnable {
@@ -91,22 +89,23 @@ public final class PlanCommand implements Runnable {
             name = "update-service",
             mixinStandardHelpOptions = true,
             description = {
-                "Show what \"aws ecs update-service\" with the same options would do.",
-                "What is left out stays as it is."
+                "Preview \"aws ecs update-service\" with the same options.",
+                "Omitted options keep their current values."
             })
     static final class UpdateService implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(paramLabel = "SERVICE", description = "its name or ARN")
+        @Parameters(paramLabel = "SERVICE", description = "name or ARN of the service")
         private String service = "";
 
-        @Option(names = "--desired-count", paramLabel = "N", description = "tasks to run")
+        @Option(names = "--desired-count", paramLabel = "N", description = "number of tasks to run")
         private @Nullable Integer desiredCount;
 
         @Option(
                 names = "--task-definition",
                 paramLabel = "FAMILY[:REVISION]",
-                description = "what to run; without a revision the latest active one")
+                description =
+                        "task definition to deploy; without a revision, the latest active one")
         private String taskDefinition = "";
 
         @Option(
@@ -117,13 +116,13 @@ public final class PlanCommand implements Runnable {
         @Option(
                 names = "--minimum-healthy-percent",
                 paramLabel = "P",
-                description = "of the desired count, that stay healthy meanwhile")
+                description = "percentage of the desired count that must stay healthy")
         private @Nullable Integer minimumHealthyPercent;
 
         @Option(
                 names = "--maximum-percent",
                 paramLabel = "P",
-                description = "of the desired count, that may run meanwhile")
+                description = "percentage of the desired count that may run at once")
         private @Nullable Integer maximumPercent;
 
         @Override
@@ -152,13 +151,11 @@ public final class PlanCommand implements Runnable {
     @Command(
             name = "drain",
             mixinStandardHelpOptions = true,
-            description = "Show where the services would move the tasks of a worker to.")
+            description = "Preview where a worker's service tasks would move.")
     static final class Drain implements Callable<Integer> {
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
-        @Parameters(
-                paramLabel = "WORKER",
-                description = "its ARN, id, the beginning of its id, or its name")
+        @Parameters(paramLabel = "WORKER", description = "name, ARN, id or id prefix of the worker")
         private String name = "";
 
         @Override

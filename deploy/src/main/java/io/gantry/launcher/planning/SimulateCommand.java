@@ -24,20 +24,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "simulate",
         description = {
-            "Run whole installations in virtual time, with users who are busy and everything that"
-                    + " can go wrong, and look whether what must hold does.",
+            "Simulate installations with faults in virtual time.",
             "",
-            "Each run follows from its seed: --seed N --trace shows what happened in one, always"
-                    + " the same. A run that goes wrong is made smaller before it is shown.",
+            "Runs random workloads and faults, and checks invariants. Each run is determined by its seed: --seed N --trace replays one. A failing run is minimized before it is reported.",
             "",
             "Examples:",
             "  gantry simulate --seeds 1..1000",
             "  gantry simulate --seeds 1..100 --minutes 60 --nodes 5 --workers 50",
             "  gantry simulate --scenario zone-loss --seed 7 --trace",
             "",
-            "With --from it goes on from a snapshot of an installation instead, and tells what a"
-                    + " failure, a drain or a deployment would do to its services. Nothing is sent"
-                    + " to that installation.",
+            "With --from, it starts from a snapshot and predicts the effect of a failure, drain or deployment on the services. It does not contact the installation.",
             "",
             "  gantry snapshot save today",
             "  gantry simulate --from today --fail zone=b",
@@ -52,45 +48,50 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = {"--seeds", "--seed"},
             paramLabel = "FIRST..LAST",
-            description = "which runs (default: 1..100; with --from 1, and a single one)")
+            description =
+                    "seed or range of seeds (default: 1..100; with --from, a single seed, default 1)")
     private @Nullable String seeds;
 
     @Option(
             names = "--minutes",
             paramLabel = "N",
             description =
-                    "simulated time in which things go wrong (default: 5); then all is mended and has"
-                            + " to be well again. With --from the longest time that is looked at"
-                            + " (default: 30)")
+                    "simulated minutes with faults, after which they are healed and the installation must converge (default: 5); with --from, the maximum simulated time (default: 30)")
     private @Nullable Integer minutes;
 
     @Option(
             names = "--scenario",
             paramLabel = "NAME",
             description =
-                    "what may go wrong: all, calm, leader-loss, worker-loss, zone-loss, power-loss,"
-                            + " partitions, bad-disks or wrong-clocks (default: ${DEFAULT-VALUE})")
+                    "faults to inject: all, calm, leader-loss, worker-loss, zone-loss, power-loss, partitions, bad-disks or wrong-clocks (default: ${DEFAULT-VALUE})")
     private String scenario = "all";
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "of the control plane (default: 1, 3 or 5, by the seed; with --from 1)")
+            description =
+                    "control plane nodes (default: 1, 3 or 5, depending on the seed; with --from, 1)")
     private int nodes;
 
-    @Option(names = "--workers", paramLabel = "N", description = "(default: 3 to 14, by the seed)")
+    @Option(
+            names = "--workers",
+            paramLabel = "N",
+            description = "workers (default: 3 to 14, depending on the seed)")
     private int workers;
 
-    @Option(names = "--users", paramLabel = "N", description = "(default: 1 to 6, by the seed)")
+    @Option(
+            names = "--users",
+            paramLabel = "N",
+            description = "simulated clients (default: 1 to 6, depending on the seed)")
     private int users;
 
     @Option(
             names = "--faults",
             paramLabel = "N",
-            description = "per minute on average (default: ${DEFAULT-VALUE})")
+            description = "average faults per minute (default: ${DEFAULT-VALUE})")
     private double faults = 2;
 
-    @Option(names = "--trace", description = "tell what happens; for a single seed")
+    @Option(names = "--trace", description = "print every event; needs a single seed")
     private boolean trace;
 
     @ArgGroup(validate = false, heading = "%nAn installation of your own:%n")

@@ -21,17 +21,16 @@ import tools.jackson.databind.node.JsonNodeFactory;
 @Command(
         name = "why",
         description = {
-            "Explain why a task runs where it does, or where a service's next task would run, or"
-                    + " why it would run nowhere.",
-            "For each worker: what speaks against it (attributes, constraints, room), or what the"
-                    + " strategies say of it. Those with rank 1 would be chosen first."
+            "Explain the placement of a task or service.",
+            "Shows why a task runs where it does, where a service's next task would run, or why it cannot be placed.",
+            "For each worker, it lists why the worker is ineligible (attributes, constraints, resources) or how the placement strategies score it. Rank 1 is chosen first."
         })
 public final class WhyCommand implements Callable<Integer> {
     @Mixin private final RemoteOptions remote = new RemoteOptions();
 
     @Parameters(
             paramLabel = "TASK|SERVICE",
-            description = "the ARN, id or beginning of the id of a task, or the name of a service")
+            description = "ARN, id or id prefix of a task, or the name of a service")
     private String subject = "";
 
     @Override

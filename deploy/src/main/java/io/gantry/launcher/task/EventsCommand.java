@@ -22,9 +22,8 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "events",
         description = {
-            "Print what has happened to the tasks, machines and services of a cluster, one line for"
-                    + " each event.",
-            "The same events are at GET /events of every node, as EventBridge has them."
+            "Print the task, worker and service events of a cluster.",
+            "Every node also serves them at GET /events, in EventBridge's format."
         })
 public final class EventsCommand implements Callable<Integer> {
     private static final Map<String, String> TYPES =
@@ -45,30 +44,32 @@ public final class EventsCommand implements Callable<Integer> {
             names = "--since",
             paramLabel = "TIME",
             description =
-                    "only what is newer, such as 10m, 2h or 2026-01-31T12:00:00Z (default: 1h, or"
-                            + " from now on with -f)")
+                    "only events after this time, such as 10m, 2h or 2026-01-31T12:00:00Z (default: 1h; with -f, now)")
     private @Nullable String since;
 
     @Option(
             names = "--type",
             paramLabel = "TYPE",
             split = ",",
-            description = "task, instance, service or deployment, or several of them")
+            description = "event types, separated by commas: task, instance, service or deployment")
     private List<String> types = List.of();
 
-    @Option(names = "--service", paramLabel = "NAME", description = "only of this service")
+    @Option(names = "--service", paramLabel = "NAME", description = "only events of this service")
     private @Nullable String service;
 
-    @Option(names = "--task", paramLabel = "TASK", description = "only of this task: ARN or id")
+    @Option(
+            names = "--task",
+            paramLabel = "TASK",
+            description = "only events of this task (ARN or id)")
     private @Nullable String task;
 
     @Option(
             names = "--status",
             paramLabel = "STATUS",
-            description = "only of tasks that have become so, such as STOPPED")
+            description = "only events of tasks that reached this status, such as STOPPED")
     private @Nullable String status;
 
-    @Option(names = "--json", description = "print the events as they are, one a line")
+    @Option(names = "--json", description = "print one EventBridge event per line")
     private boolean json;
 
     @Override

@@ -32,8 +32,7 @@ import picocli.CommandLine.Spec;
         customSynopsis = "gantry exec [OPTIONS] TASK [CONTAINER] -- COMMAND [ARGUMENTS]",
         description = {
             "Run a command in a container of a running task.",
-            "It gets a terminal if this one is called from a terminal. The exit code is the"
-                    + " command's; 1 if it cannot be run."
+            "Allocates a terminal if called from one. Exits with the command's exit code, or 1 if the command cannot be run."
         })
 public final class ExecCommand implements Callable<Integer> {
     private static final String NO_TTY = "TtyNotSupportedException";
@@ -44,26 +43,24 @@ public final class ExecCommand implements Callable<Integer> {
 
     @Option(
             names = {"-t", "--tty"},
-            description = "give it a terminal, or fail")
+            description = "allocate a terminal, or fail")
     private boolean tty;
 
     @Option(
             names = {"-T", "--no-tty"},
-            description = "pass its input and output through pipes, even in a terminal")
+            description = "use pipes, even when called from a terminal")
     private boolean noTty;
 
     @Option(
             names = {"-n", "--no-stdin"},
-            description = "give it no input")
+            description = "do not pass standard input")
     private boolean noStdin;
 
     @Parameters(
             arity = "1..*",
             paramLabel = "WORD",
-            description = {
-                "the task, by its ARN, id or the beginning of its id; the container, unless it is"
-                        + " the only or the first essential one; -- and the command"
-            })
+            description =
+                    "the task's ARN, id or id prefix; the container (default: the first essential one); then -- and the command")
     private List<String> words = List.of();
 
     /** What the words after the options mean. */

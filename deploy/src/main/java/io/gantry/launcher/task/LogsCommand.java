@@ -25,9 +25,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "logs",
         description = {
-            "Print what the containers of a task, or of all tasks of a service, have logged.",
-            "Named nodes or workers (n1, w2) instead of a task, or nothing at all: the latest log"
-                    + " lines of these processes, or of all."
+            "Print the logs of a task, service, node or worker.",
+            "Without arguments, prints the latest log lines of all local nodes and workers."
         })
 public final class LogsCommand implements Callable<Integer> {
     private static final long STEP_MILLIS = 200;
@@ -42,9 +41,7 @@ public final class LogsCommand implements Callable<Integer> {
             arity = "0..*",
             paramLabel = "TASK [CONTAINER] | SERVICE [CONTAINER] | NODE",
             description =
-                    "a task by its ARN, id or the beginning of its id, or a service by its name or ARN,"
-                            + " and one of its containers;"
-                            + " or processes such as n1 or w2")
+                    "a task (ARN, id or id prefix) or service (name or ARN), and optionally one container; or local nodes and workers, such as n1 or w2")
     private List<String> names = List.of();
 
     @Option(
@@ -55,18 +52,20 @@ public final class LogsCommand implements Callable<Integer> {
     @Option(
             names = {"-n", "--lines", "--tail"},
             paramLabel = "N",
-            description = "how many of each (default: 50 of a process, all of a container)")
+            description =
+                    "number of latest lines (default: all for a container, 50 for a node or worker)")
     private @Nullable Integer lines;
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "of a task: only what is newer, such as 10m, 2h or 2026-01-31T12:00:00Z")
+            description =
+                    "only lines after this time, such as 10m, 2h or 2026-01-31T12:00:00Z; for containers only")
     private @Nullable String since;
 
     @Option(
             names = {"-t", "--timestamps"},
-            description = "of a task: when each line was logged")
+            description = "show each line's timestamp; for containers only")
     private boolean timestamps;
 
     @Override

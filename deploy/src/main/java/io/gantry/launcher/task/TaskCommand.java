@@ -17,9 +17,7 @@ import software.amazon.awssdk.services.ecs.model.ServiceEvent;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 /** Tells what became of a task. */
-@Command(
-        name = "task",
-        description = "Show a task, its containers, and what happened when and why.")
+@Command(name = "task", description = "Show a task, its containers and its history.")
 public final class TaskCommand implements Callable<Integer> {
     private static final String OF_SERVICE = "service:";
 
@@ -27,7 +25,7 @@ public final class TaskCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "TASK",
-            description = "an ARN, an id, or the beginning of one; stopped tasks too")
+            description = "ARN, id or id prefix of a running or stopped task")
     private String name = "";
 
     @Override

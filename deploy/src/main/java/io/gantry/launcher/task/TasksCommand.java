@@ -54,23 +54,26 @@ public final class TasksCommand implements Callable<Integer> {
         }
     }
 
-    @Option(names = "--service", paramLabel = "NAME", description = "only those of this service")
+    @Option(names = "--service", paramLabel = "NAME", description = "only tasks of this service")
     private @Nullable String service;
 
-    @Option(names = "--family", paramLabel = "NAME", description = "only those of this family")
+    @Option(
+            names = "--family",
+            paramLabel = "NAME",
+            description = "only tasks of this task definition family")
     private @Nullable String family;
 
-    @Option(names = "--worker", paramLabel = "WORKER", description = "only those on this worker")
+    @Option(names = "--worker", paramLabel = "WORKER", description = "only tasks on this worker")
     private @Nullable String worker;
 
     @Option(
             names = "--status",
             paramLabel = "STATUS",
             description =
-                    "pending (provisioning too), running, stopped, alive (not stopped yet) or all (default: alive)")
+                    "pending (includes provisioning), running, stopped, alive (not stopped) or all (default: alive)")
     private String status = "alive";
 
-    @Option(names = "--json", description = "print JSON, as DescribeTasks answers it")
+    @Option(names = "--json", description = "print JSON, in the format of DescribeTasks")
     private boolean json;
 
     @Override
