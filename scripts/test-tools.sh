@@ -33,8 +33,20 @@ install_node_modules() {
     fi
 }
 
+# Installs a current AWS CLI unless the machine's has the newest command that the tutorial uses.
+install_aws_cli() {
+    local target=$GANTRY_TEST_TOOLS/aws-cli
+    if aws ecs continue-service-deployment --generate-cli-skeleton >/dev/null 2>&1; then return; fi
+    conda_install aws-cli awscli
+    # Only aws goes on the PATH: the environment's python3 would hide the machine's boto3.
+    mkdir -p -- "$target.bin"
+    ln -sf -- "$target/bin/aws" "$target.bin/aws"
+    export PATH=$target.bin:$PATH
+}
+
 install_clients() {
-    require_commands aws:awscli node:nodejs npm:npm curl:curl shellcheck:shellcheck prometheus:prometheus
+    install_aws_cli
+    require_commands node:nodejs npm:npm curl:curl shellcheck:shellcheck prometheus:prometheus
     require_commands chromium:chromium
     python3 -c 'import boto3' 2>/dev/null || install_packages python3-boto3
     install_node_modules 'the SDK for JavaScript' deploy/src/test/clients deploy/target/clients
