@@ -1,5 +1,8 @@
 package io.gantry.launcher.chaos;
 
+import io.gantry.launcher.lab.Healer;
+import io.gantry.launcher.lab.RunCommand;
+import io.gantry.launcher.lab.WatchdogCommand;
 import io.gantry.launcher.local.Exclusive;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.options.HomeOption;
@@ -21,11 +24,12 @@ import picocli.CommandLine.Option;
         description = {
             "Inject faults under load and report their effect.",
             "",
-            "Four clients send 80 read and write calls per second to all nodes of the local installation, and retry a failed call twice on other nodes, as SDKs do. If there is no service to watch, a temporary one is created. Faults are always undone: after --for, on Ctrl-C, or by the next gantry command if this one is killed.",
+            "run tests your own application. With the other commands, four clients send 80 read and write calls per second to all nodes of the local installation, and retry a failed call twice on other nodes, as SDKs do. If there is no service to watch, a temporary one is created. Faults are always undone: after --for, on Ctrl-C, or by the next gantry command if this one is killed.",
             "",
             "DETECTED: the other nodes follow a new leader, or the worker is marked disconnected. RECOVERED: a write sent after the fault succeeded; for workers, their tasks run elsewhere or they are back. WRITE GAP: the longest time between two acknowledged writes. REPLACED: service tasks that were replaced. WELL AFTER: the time from the end of the fault until all nodes, workers and services are healthy.",
             "",
             "Examples:",
+            "  gantry chaos run examples/experiments/zone-loss.yaml",
             "  gantry chaos kill leader --times 20 --for 3s",
             "  gantry chaos pause any-worker --for 90s",
             "  gantry chaos partition n1 --from n2 --for 10s",
@@ -34,12 +38,14 @@ import picocli.CommandLine.Option;
             ""
         },
         subcommands = {
+            RunCommand.class,
             ChaosCommand.Kill.class,
             ChaosCommand.Pause.class,
             ChaosCommand.Partition.class,
             ChaosCommand.SlowDisks.class,
             ChaosCommand.ClockSkew.class,
-            ChaosCommand.Heal.class
+            ChaosCommand.Heal.class,
+            WatchdogCommand.class
         })
 public final class ChaosCommand implements Runnable {
     @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
@@ -175,7 +181,9 @@ public final class ChaosCommand implements Runnable {
             Exclusive.run(
                     home.layout(),
                     () -> {
-                        if (!healing.isNeeded()) {
+                        List<String> experiments = Healer.healAbandoned(session);
+                        experiments.forEach(System.out::println);
+                        if (!healing.isNeeded() && experiments.isEmpty()) {
                             System.out.println("There is nothing to undo.");
                         }
                         healing.run(true).forEach(System.out::println);

@@ -15,9 +15,13 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /** Docker or Podman on this machine, found where the workers find it. */
@@ -97,6 +101,24 @@ public final class ContainerEngine implements AutoCloseable {
                 .withShowAll(true)
                 .withLabelFilter(Map.of(AGENT_LABEL, agentId))
                 .exec();
+    }
+
+    /** Sends SIGKILL to all of the containers at once. */
+    void kill(Collection<String> ids) {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            ids.stream()
+                    .map(id -> CompletableFuture.runAsync(() -> kill(id), threads))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    private void kill(String id) {
+        try {
+            client.killContainerCmd(id).exec();
+        } catch (NotFoundException | ConflictException _) {
+            // It has stopped already.
+        }
     }
 
     void stop(Container container, Duration limit) {

@@ -163,7 +163,7 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
         return all().stream().filter(machine -> machine.name().equals(id)).findFirst().orElse(null);
     }
 
-    private List<Member> all() throws IOException {
+    List<Member> all() throws IOException {
         var machines = new ArrayList<Member>();
         try (var files = Files.newDirectoryStream(directory(), "i-*[0-9a-f]")) {
             for (Path file : files) {

@@ -116,6 +116,11 @@ public final class DataPlaneProcess {
         while (isRunning() && System.nanoTime() - deadline < 0) {
             Thread.sleep(POLL);
         }
+        kill();
+    }
+
+    /** Sends SIGKILL to the process, if there is one. */
+    public void kill() {
         find().ifPresent(ProcessHandle::destroyForcibly);
     }
 }

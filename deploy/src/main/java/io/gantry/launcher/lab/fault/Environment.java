@@ -4,7 +4,10 @@ import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.text.Failure;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Task;
 
@@ -13,9 +16,38 @@ import software.amazon.awssdk.services.ecs.model.Task;
  *
  * @param service the experiment's service, which is the default target of faults
  * @param local null unless the installation is on this machine
+ * @param killedTasks ARNs; ECS reports the tasks of a dead worker as running for a while
  */
 public record Environment(
-        Remote remote, String cluster, @Nullable String service, @Nullable Session local) {
+        Remote remote,
+        String cluster,
+        @Nullable String service,
+        @Nullable Session local,
+        Set<String> killedTasks) {
+    public Environment(
+            Remote remote, String cluster, @Nullable String service, @Nullable Session local) {
+        this(remote, cluster, service, local, ConcurrentHashMap.newKeySet());
+    }
+
+    /** Adds to {@code killedTasks}, except the tasks whose containers may restart in place. */
+    public void noteKilled(List<Task> tasks) {
+        var restarts = new HashMap<String, Boolean>();
+        for (Task task : tasks) {
+            if (!restarts.computeIfAbsent(task.taskDefinitionArn(), _ -> restartsInPlace(task))) {
+                killedTasks.add(task.taskArn());
+            }
+        }
+    }
+
+    private boolean restartsInPlace(Task task) {
+        return remote.reader().definitionOf(task).containerDefinitions().stream()
+                .filter(container -> !Boolean.FALSE.equals(container.essential()))
+                .allMatch(
+                        container ->
+                                container.restartPolicy() != null
+                                        && container.restartPolicy().enabled());
+    }
+
     /** The service that a fault names, or else the experiment's. */
     public String serviceOr(@Nullable String named) {
         String chosen = named != null ? named : service;
@@ -30,6 +62,7 @@ public record Environment(
         List<Task> tasks =
                 remote.reader().tasks(cluster, serviceName).stream()
                         .filter(task -> "RUNNING".equals(task.lastStatus()))
+                        .filter(task -> !killedTasks.contains(task.taskArn()))
                         .sorted(Comparator.comparing(Task::taskArn))
                         .toList();
         if (tasks.isEmpty()) {

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -93,6 +94,16 @@ public final class Fields {
             case null -> null;
             case String text -> text;
             default -> throw invalid(key, "must be a single value");
+        };
+    }
+
+    /** False if the key is absent. */
+    public boolean flag(String key) {
+        String text = Objects.requireNonNullElse(text(key), "false");
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on" -> true;
+            case "false", "no", "off" -> false;
+            default -> throw invalid(key, "must be true or false, not '%s'".formatted(text));
         };
     }
 

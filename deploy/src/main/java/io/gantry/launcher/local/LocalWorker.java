@@ -1,0 +1,172 @@
+package io.gantry.launcher.local;
+
+import com.github.dockerjava.api.model.Container;
+import io.gantry.common.config.Settings;
+import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.Patience;
+import io.gantry.launcher.text.ShortText;
+import io.gantry.worker.dataplane.DataPlaneProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A worker of this machine, with the means to kill it and its tasks. */
+public record LocalWorker(Session session, Member member) {
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The workers of "gantry up" and those of Auto Scaling groups. */
+    public static List<LocalWorker> all(Session session) {
+        var members = new ArrayList<>(session.installation().workerMembers());
+        try {
+            members.addAll(new LocalMachines(session.installation(), session.supervisor()).all());
+        } catch (IOException unreadable) {
+            throw new Failure("Cannot list this machine's workers: " + unreadable, unreadable);
+        }
+        return members.stream().map(member -> new LocalWorker(session, member)).toList();
+    }
+
+    /** The worker that is this container instance; null if it is on another machine. */
+    public static @Nullable LocalWorker find(Session session, String containerInstanceArn) {
+        String id = ShortText.shortName(containerInstanceArn);
+        return all(session).stream()
+                .filter(worker -> id.equals(worker.instanceId()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    public String name() {
+        return member.name();
+    }
+
+    /** The id of its container instance; "-" if it has not registered. */
+    public String instanceId() {
+        try {
+            String identity = Files.readString(data().resolve("journal/identity"));
+            return ShortText.shortName(
+                    JsonMapper.shared()
+                            .readTree(identity)
+                            .path("containerInstanceArn")
+                            .asString(null));
+        } catch (IOException | JacksonException unregistered) {
+            return ShortText.shortName(null);
+        }
+    }
+
+    public String zone() {
+        return Settings.of(session.installation().layout().config(member), Map.of())
+                .text("ZONE", session.region() + 'a');
+    }
+
+    public boolean runs() {
+        return session.supervisor().find(member) != null;
+    }
+
+    /** Sends SIGKILL to the containers with these runtime ids. */
+    public void killContainers(Set<String> runtimeIds) {
+        if (usesDocker()) {
+            try (ContainerEngine engine = engine()) {
+                engine.kill(runtimeIds);
+            }
+        } else {
+            killGroups(runtimeIds.stream().map(data().resolve("processes")::resolve).toList());
+        }
+    }
+
+    /** Sends SIGKILL to the agent, its guard, its data plane and all of its tasks. */
+    public void powerOff() {
+        var leftovers = new Leftovers(session.installation(), List.of(member));
+        if (usesDocker()) {
+            try (ContainerEngine engine = engine()) {
+                // Listed first, so that the tasks die right after the agent.
+                List<String> running = runningContainers(engine, leftovers);
+                killAgent();
+                engine.kill(running);
+                engine.kill(runningContainers(engine, leftovers));
+            }
+        } else {
+            killAgent();
+            killGroups(processDirectories());
+        }
+        leftovers.stopGuards();
+    }
+
+    /** Starts the agent, unless it runs or the installation has been stopped. */
+    public void powerOn() {
+        if (!runs()
+                && !session.supervisor().running(session.installation().controlPlane()).isEmpty()) {
+            session.supervisor().start(member);
+        }
+    }
+
+    private void killAgent() {
+        ProcessId agent = session.supervisor().find(member);
+        if (agent != null) {
+            agent.kill();
+        }
+        new DataPlaneProcess(data()).kill();
+        if (agent != null
+                && Patience.await(EXIT_TIMEOUT, () -> agent.runs() ? null : agent) == null) {
+            throw new Failure("%s (pid %d) survived SIGKILL.".formatted(name(), agent.pid()));
+        }
+    }
+
+    private static List<String> runningContainers(ContainerEngine engine, Leftovers leftovers) {
+        return leftovers.agents().stream()
+                .flatMap(agent -> engine.ofAgent(agent).stream())
+                .filter(container -> "running".equals(container.getState()))
+                .map(Container::getId)
+                .toList();
+    }
+
+    private List<Path> processDirectories() {
+        try (Stream<Path> directories = Files.list(data().resolve("processes"))) {
+            return directories.toList();
+        } catch (NoSuchFileException noTaskYet) {
+            return List.of();
+        } catch (IOException unreadable) {
+            throw new Failure(
+                    "Cannot list the tasks of %s: %s".formatted(name(), unreadable), unreadable);
+        }
+    }
+
+    /** Each container of the process engine leads a process group. */
+    private static void killGroups(List<Path> directories) {
+        var groups = new StringBuilder();
+        for (Path directory : directories) {
+            ProcessId leader = ProcessId.fromStat(directory.resolve("stat"));
+            if (leader != null && leader.runs()) {
+                groups.append(" -").append(leader.pid());
+            }
+        }
+        if (!groups.isEmpty()) {
+            // A group may have exited since it was listed.
+            Tool.run("", List.of("sh", "-c", "kill -s KILL --" + groups + " || true"));
+        }
+    }
+
+    private boolean usesDocker() {
+        return session.installation().engine() == Installation.EngineKind.DOCKER;
+    }
+
+    private static ContainerEngine engine() {
+        ContainerEngine engine = ContainerEngine.open();
+        if (engine == null) {
+            throw new Failure("The workers run containers, but neither Docker nor Podman answers.");
+        }
+        return engine;
+    }
+
+    private Path data() {
+        return session.installation().layout().data(member);
+    }
+}
