@@ -1,6 +1,8 @@
 package io.gantry.launcher.admin;
 
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
+import io.gantry.launcher.text.JsonText;
 import io.gantry.launcher.text.Table;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -76,12 +78,27 @@ public final class KeysCommand implements Runnable {
     /** All there are. */
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List all access keys.")
     static final class ListKeys implements Callable<Integer> {
+        @Mixin private final JsonOption json = new JsonOption();
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
         @Override
         public Integer call() {
             JsonNode answer =
                     remote.open().api().operate("list-keys", JsonNodeFactory.instance.objectNode());
+            if (json.print(
+                    () ->
+                            answer.path("keys")
+                                    .valueStream()
+                                    .map(
+                                            key ->
+                                                    JsonText.object(key)
+                                                            .put(
+                                                                    "root",
+                                                                    key.path("root")
+                                                                            .asBoolean(false)))
+                                    .toList())) {
+                return 0;
+            }
             var table = new Table("KEY", "ACCOUNT", "CREATED");
             for (JsonNode key : answer.path("keys")) {
                 table.row(

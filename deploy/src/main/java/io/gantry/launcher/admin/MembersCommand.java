@@ -3,6 +3,7 @@ package io.gantry.launcher.admin;
 import io.gantry.launcher.client.Membership;
 import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.LocalMembers;
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
@@ -71,11 +72,15 @@ public final class MembersCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "List the nodes with their role, state and replication lag.")
     static final class ListMembers implements Callable<Integer> {
+        @Mixin private final JsonOption json = new JsonOption();
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
         @Override
         public Integer call() {
-            System.out.print(new Membership(remote.open(), new Progress(System.out)).table());
+            var membership = new Membership(remote.open(), new Progress(System.out));
+            if (!json.print(membership::nodes)) {
+                System.out.print(membership.table());
+            }
             return 0;
         }
     }

@@ -2,6 +2,7 @@ package io.gantry.launcher.admin;
 
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
@@ -77,8 +78,12 @@ public final class TlsCommand {
     @Command(
             name = "status",
             description = "Show each node's TLS mode and the workers that use plain HTTP.")
-    int show(@Mixin RemoteOptions remote) {
+    int show(@Mixin RemoteOptions remote, @Mixin JsonOption json) {
         JsonNode status = status(remote.open());
+        if (json.print(() -> status.path("nodes"))) {
+            return 0;
+        }
+
         var table = new Table("NODE", "ADDRESS", "TLS", "WORKERS WITHOUT TLS");
         for (JsonNode node : status.path("nodes")) {
             String plain =

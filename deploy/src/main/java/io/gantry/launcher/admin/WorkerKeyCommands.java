@@ -1,8 +1,11 @@
 package io.gantry.launcher.admin;
 
+import io.gantry.common.model.Arn;
 import io.gantry.launcher.client.WorkerKeys;
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.JsonText;
 import io.gantry.launcher.text.ShortText;
 import io.gantry.launcher.text.Table;
 import java.util.List;
@@ -12,6 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The subcommands of {@code gantry workers}. */
 final class WorkerKeyCommands {
@@ -70,13 +74,18 @@ final class WorkerKeyCommands {
             mixinStandardHelpOptions = true,
             description = "List the worker keys of all clusters.")
     static final class ListKeys implements Callable<Integer> {
+        @Mixin private final JsonOption json = new JsonOption();
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
         @Override
         public Integer call() {
+            List<WorkerKeys.Key> keys = new WorkerKeys(remote.open().api()).list();
+            if (json.print(() -> keys.stream().map(ListKeys::toJson).toList())) {
+                return 0;
+            }
             var table =
                     new Table("KEY", "NAME", "ACCOUNT", "REGION", "CLUSTER", "WORKER", "STATUS");
-            for (WorkerKeys.Key key : new WorkerKeys(remote.open().api()).list()) {
+            for (WorkerKeys.Key key : keys) {
                 table.row(
                         key.id(),
                         key.name(),
@@ -88,6 +97,17 @@ final class WorkerKeyCommands {
             }
             System.out.print(table);
             return 0;
+        }
+
+        private static ObjectNode toJson(WorkerKeys.Key key) {
+            String resource = "container-instance/" + key.cluster() + '/' + key.instance();
+            ObjectNode row = JsonText.object(key).put("revoked", key.revoked());
+            row.remove("instance");
+            return row.put(
+                    "containerInstanceArn",
+                    key.instance().isEmpty()
+                            ? null
+                            : Arn.ecs(key.region(), key.account(), resource).toString());
         }
     }
 

@@ -1,10 +1,12 @@
 package io.gantry.launcher.backup;
 
 import io.gantry.control.kernel.raft.Backup.Summary;
+import io.gantry.launcher.text.JsonText;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import tools.jackson.databind.node.ObjectNode;
 
-/** What is in a snapshot, for people. */
+/** What is in a snapshot, as text or JSON. */
 final class SnapshotSummary {
     private SnapshotSummary() {}
 
@@ -34,6 +36,12 @@ final class SnapshotSummary {
                         snapshot.count("workers"),
                         snapshot.count("taskDefinitions"),
                         snapshot.bytes());
+    }
+
+    static ObjectNode json(Summary snapshot) {
+        ObjectNode json = JsonText.object(snapshot);
+        json.remove("logMillis");
+        return json.put("logTime", Instant.ofEpochMilli(snapshot.logMillis()).toString());
     }
 
     private static String time(long millis) {

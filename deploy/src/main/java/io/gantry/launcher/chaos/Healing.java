@@ -3,7 +3,9 @@ package io.gantry.launcher.chaos;
 import io.gantry.launcher.local.Layout;
 import io.gantry.launcher.local.Session;
 import io.gantry.launcher.text.Table;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -46,6 +48,27 @@ public final class Healing {
         }
         new ChaosProbe(session).remove();
         return List.of("what was made for the load is removed");
+    }
+
+    /** The active faults as {@code --json} lists them. */
+    public static List<?> toJson(Layout layout) {
+        return new FaultJournal(layout)
+                .active().stream()
+                        .map(
+                                fault ->
+                                        Map.of(
+                                                "kind",
+                                                fault.kind().word(),
+                                                "description",
+                                                fault.text(),
+                                                "processes",
+                                                fault.members(),
+                                                "startedAt",
+                                                Instant.ofEpochMilli(fault.sinceMillis()),
+                                                "endsAt",
+                                                Instant.ofEpochMilli(
+                                                        fault.sinceMillis() + fault.forMillis())))
+                        .toList();
     }
 
     /** The active faults; empty where there are none. */

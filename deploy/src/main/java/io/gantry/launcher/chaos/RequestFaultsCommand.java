@@ -1,8 +1,10 @@
 package io.gantry.launcher.chaos;
 
 import io.gantry.control.aws.core.RequestFault;
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.JsonText;
 import io.gantry.launcher.text.ShortText;
 import io.gantry.launcher.text.Table;
 import io.gantry.launcher.text.Times;
@@ -65,6 +67,18 @@ public final class RequestFaultsCommand implements Runnable {
                                                     Instant.ofEpochMilli(fault.endsAtMillis()))));
         }
         return table;
+    }
+
+    /** The faults as {@code --json} lists them. */
+    public static List<ObjectNode> toJson(List<RequestFault> faults) {
+        return faults.stream()
+                .map(
+                        fault ->
+                                JsonText.object(fault)
+                                        .remove(List.of("leastDelayMillis", "mostDelayMillis"))
+                                        .put("minDelayMillis", fault.leastDelayMillis())
+                                        .put("maxDelayMillis", fault.mostDelayMillis()))
+                .toList();
     }
 
     private static String latency(RequestFault fault) {
@@ -176,6 +190,7 @@ public final class RequestFaultsCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "List the active faults.")
     static final class ListFaults implements Callable<Integer> {
+        @Mixin private final JsonOption json = new JsonOption();
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
         @Override
@@ -187,6 +202,9 @@ public final class RequestFaultsCommand implements Runnable {
                             .valueStream()
                             .map(each -> JsonMapper.shared().treeToValue(each, RequestFault.class))
                             .toList();
+            if (json.print(() -> toJson(faults))) {
+                return 0;
+            }
             System.out.print(faults.isEmpty() ? "There are none.\n" : table(faults, Instant.now()));
             return 0;
         }

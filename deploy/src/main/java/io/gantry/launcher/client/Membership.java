@@ -1,12 +1,15 @@
 package io.gantry.launcher.client;
 
 import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.JsonText;
 import io.gantry.launcher.text.Patience;
 import io.gantry.launcher.text.Progress;
 import io.gantry.launcher.text.Table;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,6 +30,28 @@ public final class Membership {
 
     public JsonNode list() {
         return remote.api().operate("members", object());
+    }
+
+    /** The nodes, including one that is being added. What is unknown of a node is null. */
+    public List<ObjectNode> nodes() {
+        JsonNode list = list();
+        var nodes = new ArrayList<ObjectNode>();
+        for (JsonNode each :
+                Stream.concat(
+                                list.path("nodes").valueStream(),
+                                list.path("learner").asOptional().stream())
+                        .toList()) {
+            ObjectNode node = JsonText.object(each);
+            Stream.of("applied", "behind")
+                    .filter(name -> each.path(name).asLong(-1) < 0)
+                    .forEach(node::putNull);
+            nodes.add(
+                    node.put(
+                            "leader",
+                            each.path("up").asBoolean()
+                                    && each.path("id").equals(list.path("leader"))));
+        }
+        return nodes;
     }
 
     public Table table() {

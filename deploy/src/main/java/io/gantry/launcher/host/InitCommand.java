@@ -11,9 +11,9 @@ import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.options.BalancerRangeOption;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
+import io.gantry.launcher.text.ShellText;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -105,12 +105,7 @@ public final class InitCommand implements Callable<Integer> {
                 """,
                 remote.nodes().getFirst(),
                 config.region(),
-                shellWord(files.authority()),
-                shellWord(config.rootCredentials()));
-    }
-
-    private static String shellWord(Path file) {
-        String text = file.toString();
-        return text.matches("[\\w./+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+                ShellText.word(files.authority()),
+                ShellText.word(config.rootCredentials()));
     }
 }

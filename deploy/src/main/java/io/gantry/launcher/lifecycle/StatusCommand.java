@@ -10,6 +10,7 @@ import io.gantry.launcher.local.Session;
 import io.gantry.launcher.options.ChoiceOptions;
 import io.gantry.launcher.options.EndpointOptions;
 import io.gantry.launcher.options.HomeOption;
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.text.Progress;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Mixin;
 /** Shows what runs. */
 @Command(name = "status", description = "Show nodes, workers, services and tasks.")
 public final class StatusCommand implements Callable<Integer> {
+    @Mixin private final JsonOption json = new JsonOption();
     @Mixin private final HomeOption home = new HomeOption();
     @Mixin private final EndpointOptions endpoint = new EndpointOptions();
     @Mixin private final ChoiceOptions choice = new ChoiceOptions();
@@ -27,6 +29,10 @@ public final class StatusCommand implements Callable<Integer> {
         Remote elsewhere = endpoint.open(home.layout(), choice);
         if (elsewhere != null) {
             Remote remote = choice.of(elsewhere);
+            if (json.print(() -> StatusReport.controlPlaneJson(remote, remote))) {
+                return 0;
+            }
+
             System.out.print(
                     new Membership(remote, new Progress(System.out)).table()
                             + ClusterTables.clusters(remote.reader())
@@ -37,9 +43,13 @@ public final class StatusCommand implements Callable<Integer> {
         var healing = new Healing(session);
         if (healing.isNeeded()) {
             // Whoever does faults holds the lock, so what is found without it was left behind.
-            Exclusive.tryRun(home.layout(), () -> healing.run(true).forEach(System.out::println));
+            var notes = json.isSelected() ? System.err : System.out;
+            Exclusive.tryRun(home.layout(), () -> healing.run(true).forEach(notes::println));
         }
-        System.out.print(new StatusReport(session, choice::of).text());
+        var report = new StatusReport(session, choice::of);
+        if (!json.print(report::json)) {
+            System.out.print(report.text());
+        }
         return 0;
     }
 }

@@ -1,8 +1,10 @@
 package io.gantry.launcher.lifecycle;
 
+import io.gantry.control.aws.core.RequestFault;
 import io.gantry.launcher.admin.TlsCommand;
 import io.gantry.launcher.chaos.Healing;
 import io.gantry.launcher.chaos.RequestFaultsCommand;
+import io.gantry.launcher.client.Membership;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.ClusterTables;
 import io.gantry.launcher.local.Installation;
@@ -10,6 +12,8 @@ import io.gantry.launcher.local.Member;
 import io.gantry.launcher.local.NodeStatus;
 import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.local.Session;
+import io.gantry.launcher.text.JsonText;
+import io.gantry.launcher.text.Progress;
 import io.gantry.launcher.text.Table;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +21,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An installation in a few tables. */
 final class StatusReport {
@@ -44,7 +50,7 @@ final class StatusReport {
         text.append(processes());
         text.append(level());
         ClusterTables.append(text, Healing.table(installation.layout()));
-        ClusterTables.append(text, faults());
+        ClusterTables.append(text, RequestFaultsCommand.table(faults(), Instant.now()));
         Member talker = firstWithLeader();
         if (talker == null) {
             return text.append("\nNo node has a leader, so there is nothing to tell of tasks.\n")
@@ -53,6 +59,53 @@ final class StatusReport {
         return text
                 + ClusterTables.clusters(chosen.apply(session.remote()).reader())
                 + TlsCommand.warnings(session.remote());
+    }
+
+    /** The report as JSON. Without a leader, the nodes, clusters and warnings are null. */
+    ObjectNode json() {
+        ObjectNode json =
+                firstWithLeader() == null
+                        ? JsonNodeFactory.instance
+                                .objectNode()
+                                .putNull("nodes")
+                                .putNull("clusters")
+                                .putNull("warnings")
+                        : controlPlaneJson(session.remote(), chosen.apply(session.remote()));
+        var processes = json.putArray("processes");
+        for (Member member : installation.members()) {
+            ProcessId process = session.supervisor().find(member);
+            ObjectNode row =
+                    processes
+                            .addObject()
+                            .put("name", member.name())
+                            .put("kind", member.kind().command())
+                            .put("running", process != null);
+            if (process == null) {
+                continue;
+            }
+            row.put("pid", process.pid()).put("memoryMib", process.residentMib());
+            if (member.isNode()) {
+                NodeStatus status = session.pages().status(member);
+                row.put("role", role(status)).put("url", member.url().toString());
+                if (status != null) {
+                    row.put("release", status.release())
+                            .put("featureLevel", status.level())
+                            .put("maxFeatureLevel", status.knownLevel());
+                }
+            }
+        }
+        json.set("faults", JsonText.tree(Healing.toJson(installation.layout())));
+        return json.set("requestFaults", JsonText.tree(RequestFaultsCommand.toJson(faults())));
+    }
+
+    /** The part of the report that needs no local process. */
+    static ObjectNode controlPlaneJson(Remote operator, Remote account) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.set(
+                "nodes", JsonText.tree(new Membership(operator, new Progress(System.err)).nodes()));
+        json.set("clusters", JsonText.tree(ClusterTables.toJson(account.reader())));
+        return json.set(
+                "warnings", JsonText.tree(TlsCommand.warnings(operator).strip().lines().toList()));
     }
 
     private @Nullable Member firstWithLeader() {
@@ -66,14 +119,14 @@ final class StatusReport {
     }
 
     /** What operators let happen to clients' requests, so that nobody forgets it. */
-    private Table faults() {
+    private List<RequestFault> faults() {
         for (Member node : session.supervisor().running(installation.controlPlane())) {
             NodeStatus status = session.pages().status(node);
             if (status != null && status.faults() != null) {
-                return RequestFaultsCommand.table(status.faults(), Instant.now());
+                return status.faults();
             }
         }
-        return RequestFaultsCommand.table(List.of(), Instant.now());
+        return List.of();
     }
 
     /** What the installation does, and what it could do if all nodes knew. */

@@ -4,6 +4,7 @@ import io.gantry.launcher.client.ClusterReader;
 import io.gantry.launcher.text.ShortText;
 import io.gantry.launcher.text.Table;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.services.ecs.model.ContainerInstance;
 import software.amazon.awssdk.services.ecs.model.NetworkBinding;
@@ -24,6 +25,23 @@ public final class ClusterTables {
             append(text, tasks(cluster, reader.tasks(cluster, null), reader.workers(cluster)));
         }
         return text.toString();
+    }
+
+    /** The same data as the ECS API describes it. */
+    public static List<?> toJson(ClusterReader reader) {
+        return reader.clusters().stream()
+                .map(
+                        arn ->
+                                Map.of(
+                                        "clusterArn",
+                                        arn,
+                                        "containerInstances",
+                                        reader.workers(arn),
+                                        "services",
+                                        reader.services(arn),
+                                        "tasks",
+                                        reader.tasks(arn, null)))
+                .toList();
     }
 
     public static void append(StringBuilder text, Table table) {

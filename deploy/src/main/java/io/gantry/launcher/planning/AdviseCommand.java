@@ -1,5 +1,6 @@
 package io.gantry.launcher.planning;
 
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Table;
@@ -18,6 +19,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
             "Uses the measured CPU and memory of up to 7 days since each service's latest deployment. Changes nothing."
         })
 public final class AdviseCommand implements Callable<Integer> {
+    @Mixin private final JsonOption json = new JsonOption();
     private static final int MINUTES_PER_DAY = 1_440;
 
     @Mixin private final RemoteOptions remote = new RemoteOptions();
@@ -43,6 +45,9 @@ public final class AdviseCommand implements Callable<Integer> {
                                         .objectNode()
                                         .put("cluster", remote.cluster())
                                         .put("minMinutes", minMinutes));
+        if (json.print(() -> advice)) {
+            return 0;
+        }
         var table = new Table("SERVICE", "TASKS", "MINUTES", "RESERVED", "USED", "RECOMMENDED");
         boolean brief = false;
         for (JsonNode service : advice.path("services")) {

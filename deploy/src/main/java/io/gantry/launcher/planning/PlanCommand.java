@@ -2,6 +2,7 @@ package io.gantry.launcher.planning;
 
 import io.gantry.launcher.client.Finder;
 import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.Table;
 import io.gantry.launcher.text.TerminalText;
@@ -37,8 +38,13 @@ public final class PlanCommand implements Runnable {
                 spec.commandLine(), "What: update-service or drain?");
     }
 
-    private static int show(Remote plane, RemoteOptions remote, ObjectNode request) {
+    private static int show(
+            Remote plane, RemoteOptions remote, JsonOption json, ObjectNode request) {
         JsonNode answer = plane.api().operate("plan", request.put("cluster", remote.cluster()));
+        if (json.print(
+                () -> new PlacementJson(plane.reader().workers(remote.cluster())).plan(answer))) {
+            return 0;
+        }
         Map<String, String> names = WhyCommand.WorkerNames.of(plane.reader(), remote.cluster());
         System.out.print(text(answer, names));
         return 0;
@@ -93,6 +99,7 @@ public final class PlanCommand implements Runnable {
                 "Omitted options keep their current values."
             })
     static final class UpdateService implements Callable<Integer> {
+        @Mixin private final JsonOption json = new JsonOption();
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
         @Parameters(paramLabel = "SERVICE", description = "name or ARN of the service")
@@ -137,7 +144,7 @@ public final class PlanCommand implements Runnable {
             put(request, "desiredCount", desiredCount);
             put(request, "minimumHealthyPercent", minimumHealthyPercent);
             put(request, "maximumPercent", maximumPercent);
-            return show(remote.open(), remote, request);
+            return show(remote.open(), remote, json, request);
         }
 
         private static void put(ObjectNode request, String name, @Nullable Integer value) {
@@ -153,6 +160,7 @@ public final class PlanCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Preview where a worker's service tasks would move.")
     static final class Drain implements Callable<Integer> {
+        @Mixin private final JsonOption json = new JsonOption();
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
         @Parameters(paramLabel = "WORKER", description = "name, ARN, id or id prefix of the worker")
@@ -165,6 +173,7 @@ public final class PlanCommand implements Runnable {
             return show(
                     plane,
                     remote,
+                    json,
                     JsonNodeFactory.instance
                             .objectNode()
                             .put("action", "drain")

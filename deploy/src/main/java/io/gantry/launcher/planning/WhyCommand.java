@@ -2,6 +2,7 @@ package io.gantry.launcher.planning;
 
 import io.gantry.launcher.client.ClusterReader;
 import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.ShortText;
 import io.gantry.launcher.text.Table;
@@ -26,6 +27,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
             "For each worker, it lists why the worker is ineligible (attributes, constraints, resources) or how the placement strategies score it. Rank 1 is chosen first."
         })
 public final class WhyCommand implements Callable<Integer> {
+    @Mixin private final JsonOption json = new JsonOption();
     @Mixin private final RemoteOptions remote = new RemoteOptions();
 
     @Parameters(
@@ -44,6 +46,10 @@ public final class WhyCommand implements Callable<Integer> {
                                         .objectNode()
                                         .put("cluster", remote.cluster())
                                         .put("subject", subject));
+        if (json.print(
+                () -> new PlacementJson(plane.reader().workers(remote.cluster())).why(answer))) {
+            return 0;
+        }
         answer.path("lines")
                 .forEach(line -> System.out.println(TerminalText.line(line.asString())));
         if (answer.has("workers")) {

@@ -4,6 +4,7 @@ import io.gantry.launcher.local.Installation;
 import io.gantry.launcher.local.Layout;
 import io.gantry.launcher.local.LogFile;
 import io.gantry.launcher.local.Member;
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Parameters;
             "Without arguments, prints the latest log lines of all local nodes and workers."
         })
 public final class LogsCommand implements Callable<Integer> {
+    @Mixin private final JsonOption json = new JsonOption();
     private static final long STEP_MILLIS = 200;
     private static final int LINES_OF_A_PROCESS = 50;
 
@@ -89,7 +91,7 @@ public final class LogsCommand implements Callable<Integer> {
         }
         Long sinceSeconds =
                 since == null ? null : Times.since(since, Instant.now()).getEpochSecond();
-        var wish = new TaskLogs.Wish(follow, lines, sinceSeconds, timestamps);
+        var wish = new TaskLogs.Wish(follow, lines, sinceSeconds, timestamps, json.isSelected());
         return new TaskLogs(remote.open(), remote.cluster(), wish)
                 .print(names.getFirst(), names.size() == 2 ? names.getLast() : null);
     }
@@ -114,8 +116,12 @@ public final class LogsCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static void print(Member member, List<Member> all, List<String> lines) {
+    private void print(Member member, List<Member> all, List<String> lines) {
         String prefix = all.size() == 1 ? "" : member.name() + "  ";
-        lines.forEach(line -> System.out.println(TerminalText.output(prefix + line)));
+        for (String line : lines) {
+            if (!json.print(() -> Map.of("process", member.name(), "message", line))) {
+                System.out.println(TerminalText.output(prefix + line));
+            }
+        }
     }
 }

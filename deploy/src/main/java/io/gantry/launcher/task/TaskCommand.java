@@ -2,12 +2,15 @@ package io.gantry.launcher.task;
 
 import io.gantry.launcher.client.ClusterReader;
 import io.gantry.launcher.client.Finder;
+import io.gantry.launcher.options.JsonOption;
 import io.gantry.launcher.options.RemoteOptions;
+import io.gantry.launcher.text.JsonText;
 import io.gantry.launcher.text.ShortText;
 import io.gantry.launcher.text.TerminalText;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,6 +22,7 @@ import software.amazon.awssdk.services.ecs.model.Task;
 /** Tells what became of a task. */
 @Command(name = "task", description = "Show a task, its containers and its history.")
 public final class TaskCommand implements Callable<Integer> {
+    @Mixin private final JsonOption json = new JsonOption();
     private static final String OF_SERVICE = "service:";
 
     @Mixin private final RemoteOptions remote = new RemoteOptions();
@@ -33,16 +37,33 @@ public final class TaskCommand implements Callable<Integer> {
         String cluster = remote.cluster();
         ClusterReader reader = remote.open().reader();
         Task task = new Finder(reader, cluster).task(name);
+        Timeline timeline =
+                Timeline.of(task, events(reader, cluster, task))
+                        .withForeignArns(task, reader.definitionOf(task));
+        if (json.print(
+                () ->
+                        JsonText.object(task)
+                                .set(
+                                        "history",
+                                        JsonText.tree(
+                                                timeline.steps().stream()
+                                                        .map(
+                                                                step ->
+                                                                        Map.of(
+                                                                                "time",
+                                                                                step.at(),
+                                                                                "message",
+                                                                                step.what()))
+                                                        .toList())))) {
+            return 0;
+        }
         var workers = TasksCommand.names(reader, cluster, List.of(task));
         System.out.print(
                 head(task, workers.getOrDefault(String.valueOf(task.containerInstanceArn()), "-")));
         System.out.println();
         System.out.print(TaskTables.containers(task));
         System.out.println();
-        System.out.print(
-                Timeline.of(task, events(reader, cluster, task))
-                        .withForeignArns(task, reader.definitionOf(task))
-                        .table(ZoneId.systemDefault()));
+        System.out.print(timeline.table(ZoneId.systemDefault()));
         return 0;
     }
 

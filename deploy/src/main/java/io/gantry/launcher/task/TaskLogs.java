@@ -59,7 +59,8 @@ final class TaskLogs {
             boolean follow,
             @Nullable Integer lines,
             @Nullable Long sinceSeconds,
-            boolean timestamps) {}
+            boolean timestamps,
+            boolean json) {}
 
     TaskLogs(Remote remote, String cluster, Wish wish) {
         this.remote = remote;
@@ -175,14 +176,23 @@ final class TaskLogs {
     /** Reads from the worker or, if that delivers nothing and fails, from CloudWatch Logs. */
     private void copy(Task task, Container container, String prefix) {
         var received = new AtomicBoolean();
-        boolean terminal = Terminal.showsOutput();
+        boolean terminal = !wish.json() && Terminal.showsOutput();
         OpenStream.Sink direct =
                 (channel, bytes) -> {
                     received.set(true);
                     put(channel, terminal ? escaped(bytes) : bytes);
                 };
         // Escaping needs whole lines: a chunk may end within a character or a sequence.
-        OpenStream.Sink sink = prefix.isEmpty() && !terminal ? direct : new Lines(prefix, direct);
+        OpenStream.Sink sink =
+                wish.json()
+                        ? new Lines(
+                                "",
+                                new JsonLogLines(
+                                        task.taskArn(),
+                                        container.name(),
+                                        wish.timestamps(),
+                                        direct))
+                        : prefix.isEmpty() && !terminal ? direct : new Lines(prefix, direct);
         try {
             if (open(task.taskArn(), container.name(), sink).awaitEnd()
                     instanceof StreamControl.Failure failure) {
