@@ -108,7 +108,7 @@ public final class WorkerAgent implements AutoCloseable {
     private volatile boolean usesEngine;
     private volatile @Nullable ContainerRuntime runtime;
     private @Nullable StreamService streams;
-    private @Nullable VpcNetworks networks;
+    private volatile @Nullable VpcNetworks networks;
     private @Nullable BalancerHost balancers;
     private @Nullable SharedDirectoryMonitor efs;
 
@@ -185,6 +185,7 @@ public final class WorkerAgent implements AutoCloseable {
                         () -> opened.identity().containerInstanceArn(),
                         credentials,
                         this::statistics,
+                        task -> networks == null ? null : networks.namespace(task),
                         droppedLogEvents::sum,
                         new EcsCalls(transport, Clock.system(), config.endpoints()),
                         new KeySigner(accessKey(), config.region()),

@@ -247,6 +247,7 @@ public record AcsTask(
         private @Nullable String ipcMode;
         private @Nullable String serviceName;
         private @Nullable String group;
+        private @Nullable Boolean enableFaultInjection;
         private @Nullable RoleCredentials roleCredentials;
         private @Nullable RoleCredentials executionRoleCredentials;
         private List<AcsContainer> containers = List.of();
@@ -300,6 +301,11 @@ public record AcsTask(
 
         public Builder group(@Nullable String value) {
             group = value;
+            return this;
+        }
+
+        public Builder enableFaultInjection(@Nullable Boolean value) {
+            enableFaultInjection = value;
             return this;
         }
 
@@ -361,7 +367,7 @@ public record AcsTask(
                     ipcMode,
                     serviceName,
                     group,
-                    null,
+                    enableFaultInjection,
                     null,
                     roleCredentials,
                     executionRoleCredentials,

@@ -1,10 +1,12 @@
 package io.gantry.worker.endpoints;
 
+import io.gantry.common.acs.AcsTask;
 import io.gantry.common.time.Clock;
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.RequestSigner;
+import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param zone the availability zone that tasks are told
  * @param secret makes the containers' ids unguessable
  * @param statistics a reading of a container as JSON, or null; may block for seconds
+ * @param namespaces the network namespace in which a task may inject faults, or null
  * @param worker signs with the worker's own key
  */
 public record EndpointParts(
@@ -27,6 +30,7 @@ public record EndpointParts(
         Supplier<@Nullable String> instanceArn,
         CredentialStore credentials,
         Function<ContainerKey, @Nullable String> statistics,
+        Function<AcsTask, @Nullable Path> namespaces,
         LongSupplier droppedLogEvents,
         EcsCalls calls,
         RequestSigner worker,

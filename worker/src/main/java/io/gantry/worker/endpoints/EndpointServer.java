@@ -67,6 +67,7 @@ public final class EndpointServer implements AutoCloseable {
                                 parts.calls(),
                                 parts.cluster(),
                                 parts.region()),
+                        new FaultRoutes(tasks, parts.namespaces(), parts.clock()),
                         identity);
         introspection =
                 new Introspection(

@@ -10,6 +10,7 @@ final class Routes {
     private final MetadataRoutes metadata;
     private final CredentialRoutes credentials;
     private final TaskProtection protection;
+    private final FaultRoutes faults;
     private final String identity;
 
     /**
@@ -21,10 +22,12 @@ final class Routes {
             MetadataRoutes metadata,
             CredentialRoutes credentials,
             TaskProtection protection,
+            FaultRoutes faults,
             String identity) {
         this.metadata = metadata;
         this.credentials = credentials;
         this.protection = protection;
+        this.faults = faults;
         this.identity = identity;
     }
 
@@ -36,7 +39,8 @@ final class Routes {
                     request.path().equals("/v1/credentials")
                             ? credentials.answer(1, request.parameters().getOrDefault("id", ""))
                             : Reply.notFound();
-            case "api" -> api(request);
+            case "api" ->
+                    request.segment(2).equals("fault") ? faults.answer(request) : api(request);
             case "gantry" ->
                     request.path().equals(WHO) ? Reply.text(200, identity) : Reply.notFound();
             default -> Reply.notFound();

@@ -24,7 +24,11 @@ record NetworkNames(int port) {
 
     /** For balancer nodes and the process engine, which have no pause container. */
     String taskNamespace(VpcNetwork.Interface eni) {
-        return namespacePrefix() + device(eni);
+        return taskNamespace(eni.id());
+    }
+
+    String taskNamespace(String interfaceId) {
+        return namespacePrefix() + device(interfaceId);
     }
 
     /** The nftables table in the host. */
@@ -44,7 +48,11 @@ record NetworkNames(int port) {
 
     /** The router's end of a task's veth pair. */
     static String device(VpcNetwork.Interface eni) {
-        return "t" + HexFormat.of().toHexDigits(hash(eni.id())).substring(2);
+        return device(eni.id());
+    }
+
+    private static String device(String interfaceId) {
+        return "t" + HexFormat.of().toHexDigits(hash(interfaceId)).substring(2);
     }
 
     /** A locally administered unicast address. */

@@ -251,6 +251,9 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
                     return namespace;
                 });
         Interface eni = attachment.eni();
+        if (Boolean.TRUE.equals(task.enableFaultInjection())) {
+            onLoop(() -> Objects.requireNonNull(plane).nameNamespace(eni, pid));
+        }
         if (serviceConnect.contains(eni.task())) {
             if (hosts == null || !Files.isWritable(hosts)) {
                 throw TaskNetworks.failure(
@@ -293,6 +296,17 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
             prefix.addAll(withFile(serviceConnect.join(id, namespace, null), "/etc/hosts"));
         }
         return prefix;
+    }
+
+    /** The network namespace of a task that enables fault injection; null if it has none. */
+    public @Nullable Path namespace(AcsTask task) {
+        var names = new NetworkNames(tunnel.port());
+        return task.elasticNetworkInterfaces().stream()
+                .flatMap(eni -> Stream.ofNullable(eni.ec2Id()))
+                .map(id -> NetworkNames.NAMESPACES.resolve(names.taskNamespace(id)))
+                .filter(Files::exists)
+                .findFirst()
+                .orElse(null);
     }
 
     /** The prefix that runs a command with a file mounted over another. */

@@ -166,6 +166,7 @@ final class EndpointsInContainersTest {
                         () -> null,
                         known,
                         asked -> runtime().statistics(asked),
+                        _ -> null,
                         () -> 0,
                         new EcsCalls(transport, Clock.system(), List.of()),
                         new KeySigner(() -> new AccessKey("A", "S", null), "eu-central-1"),

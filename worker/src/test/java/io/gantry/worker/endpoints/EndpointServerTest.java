@@ -69,6 +69,7 @@ class EndpointServerTest {
                         () -> INSTANCE,
                         credentials,
                         this::reading,
+                        _ -> null,
                         () -> 700,
                         new EcsCalls(
                                 ecs,

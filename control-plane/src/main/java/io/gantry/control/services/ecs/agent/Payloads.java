@@ -115,6 +115,7 @@ public final class Payloads {
                 .ipcMode(definition.ipcModeAsString())
                 .serviceName(serviceName(task))
                 .group(task.group())
+                .enableFaultInjection(definition.enableFaultInjection())
                 .leaseMillis(lease(task))
                 .containers(containers(task, definition, digests))
                 .volumes(definition.volumes().stream().map(each -> volume(task, each)).toList())

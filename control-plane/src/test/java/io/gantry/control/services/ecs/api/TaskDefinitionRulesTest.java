@@ -274,7 +274,6 @@ class TaskDefinitionRulesTest {
         refused(
                 "EphemeralStorage size should be at least 21",
                 request(container("m")).ephemeralStorage(e -> e.sizeInGiB(20)));
-        refused("'enableFaultInjection'", request(container("m")).enableFaultInjection(true));
         refused(
                 "operatingSystemFamily' with value",
                 request(container("m"))

@@ -44,6 +44,7 @@ public final class TaskDefinitionRules {
                     "ipcMode",
                     "runtimePlatform",
                     "ephemeralStorage",
+                    "enableFaultInjection",
                     "placementConstraints");
 
     private final RegisterTaskDefinitionRequest request;

@@ -1,0 +1,133 @@
+package io.gantry.worker.network;
+
+import io.gantry.worker.runtime.TaskNetworks;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Renders faults for a task's network namespace. Each is one nftables table, so the kernel's list
+ * of tables says which are running. The table also selects the packets for a tc class.
+ */
+final class FaultRules {
+    static final String TABLE_PREFIX = "table inet fault_";
+    static final String ROOT_QDISC = "qdisc add dev eth0 root handle 1: htb";
+    private static final List<AddressRange> ENDPOINT =
+            List.of(AddressRange.parse(TaskNetworks.ENDPOINT_ADDRESS));
+
+    private FaultRules() {}
+
+    /** Succeeds whether or not the table exists. */
+    static String delete(String name) {
+        return "add %1$s\ndelete %1$s\n".formatted(TABLE_PREFIX + name);
+    }
+
+    static String nftables(Blackhole fault) {
+        var rules = new ArrayList<String>();
+        rules.add("type filter hook " + (fault.egress() ? "output" : "input") + " priority 0");
+        if (fault.egress()) {
+            // The task must still be able to stop the fault.
+            rules.addAll(match("daddr", ENDPOINT, "accept"));
+        }
+        rules.addAll(match(fault.egress() ? "daddr" : "saddr", fault.exempt(), "accept"));
+        rules.add((fault.tcp() ? "tcp" : "udp") + " dport " + fault.port() + " drop");
+        return table(fault.name(), chain("packets", rules));
+    }
+
+    static String nftables(Impairment fault) {
+        var select = new ArrayList<String>();
+        select.add("type filter hook postrouting priority 200");
+        select.add("oifname != \"eth0\" accept");
+        String declarations = "";
+        if (fault.lifetime() != null) {
+            // A timeout of 0 would mean none.
+            long millis = Math.max(10, fault.lifetime().toMillis());
+            declarations =
+                    "set active { type nf_proto; flags timeout; elements = { ipv4 timeout %ds%dms } }\n"
+                            .formatted(millis / 1000, millis % 1000);
+            select.add("meta nfproto != @active accept");
+        }
+        select.addAll(match("daddr", ENDPOINT, "accept"));
+        select.addAll(match("daddr", fault.exempt(), "accept"));
+        if (fault.flowsPercent() < 100) {
+            select.add(
+                    "jhash ip daddr . th sport . th dport mod 100 >= "
+                            + fault.flowsPercent()
+                            + " accept");
+        }
+        select.addAll(match("daddr", fault.peers(), "goto effect"));
+        return table(
+                Impairment.name(fault.id()),
+                declarations + chain("effect", effect(fault)) + chain("packets", select));
+    }
+
+    /**
+     * A lost packet leaves without a source address, which the router discards. Dropping it here
+     * would tell the sender: UDP would get EPERM, and TCP would not count the segment as sent.
+     */
+    private static List<String> effect(Impairment fault) {
+        var rules = new ArrayList<String>();
+        int loss = fault.effect().lossPercent();
+        if (loss > 0) {
+            rules.add(
+                    (loss < 100 ? "numgen random mod 100 < " + loss + ' ' : "")
+                            + "ip saddr set 0.0.0.0");
+        }
+        if (fault.effect().queues()) {
+            rules.add("meta priority set " + classId(fault.id()));
+        }
+        return rules;
+    }
+
+    /** Packets of no class bypass the htb root. */
+    static List<String> tc(Impairment fault) {
+        Impairment.Effect effect = fault.effect();
+        String rate =
+                effect.bitsPerSecond() > 0
+                        ? effect.bitsPerSecond() + "bit"
+                        : "30gbit burst 4m cburst 4m";
+        String id = classId(fault.id());
+        String leaf =
+                effect.delays()
+                        ? "netem limit 10000 delay %dms %dms"
+                                .formatted(effect.delay().toMillis(), effect.jitter().toMillis())
+                        : "pfifo limit 100";
+        return List.of(
+                "class replace dev eth0 parent 1: classid %s htb rate %s quantum 60000"
+                        .formatted(id, rate),
+                "qdisc replace dev eth0 parent " + id + ' ' + leaf);
+    }
+
+    static String classId(int id) {
+        return "1:" + Integer.toHexString(id);
+    }
+
+    private static List<String> match(String field, List<AddressRange> ranges, String verdict) {
+        var rules = new ArrayList<String>();
+        for (boolean ipv6 : List.of(false, true)) {
+            List<String> elements =
+                    ranges.stream()
+                            .filter(range -> range.isIpv6() == ipv6)
+                            .map(AddressRange::toString)
+                            .distinct()
+                            .toList();
+            if (!elements.isEmpty()) {
+                rules.add(
+                        "%s %s { %s } %s"
+                                .formatted(
+                                        ipv6 ? "ip6" : "ip",
+                                        field,
+                                        String.join(", ", elements),
+                                        verdict));
+            }
+        }
+        return rules;
+    }
+
+    private static String chain(String name, List<String> rules) {
+        return "chain " + name + " {\n" + String.join("\n", rules) + "\n}\n";
+    }
+
+    private static String table(String name, String body) {
+        return delete(name) + TABLE_PREFIX + name + " {\n" + body + "}\n";
+    }
+}
