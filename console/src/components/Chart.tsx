@@ -7,11 +7,12 @@ import { elapsed } from "./format";
 
 const HEIGHT = 130;
 const COMPACT = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
+const PLAIN = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
 
 const ELAPSED_TICKS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 21_600];
 
 /** The pixels beside the plot of a chart with a `duration`. */
-export const PLOT_MARGINS = { left: 56, right: 18 };
+export const PLOT_MARGINS = { left: 68, right: 18 };
 
 /** A vertical line at a time, and a shaded band from there `until` another. */
 export interface Marker {
@@ -76,7 +77,8 @@ export function Chart(props: Props) {
             grid: { stroke: dark ? "#ffffff14" : "#00000010", width: 1 },
             ticks: { show: false },
         };
-        const format = (value: number | null | undefined) => (value == null ? "–" : COMPACT.format(value) + unit);
+        const format = (value: number | null | undefined) =>
+            value == null ? "–" : (live ? COMPACT : PLAIN).format(value) + unit;
         const created = new uPlot(
             {
                 width,

@@ -43,7 +43,7 @@ function Plot({ report, chart }: { report: Report; chart: Report["charts"][numbe
     return (
         <Chart
             label={chart.title}
-            unit={chart.unit.trim()}
+            unit={chart.unit}
             times={times}
             lines={lines}
             markers={report.faults.map((fault) => ({ at: fault.from, until: fault.to, color: FAULT_COLOR }))}

@@ -1,12 +1,11 @@
 package io.gantry.launcher.lab;
 
+import static io.gantry.launcher.lab.result.Amounts.amount;
+
 import io.gantry.launcher.lab.result.ExperimentResult;
 import io.gantry.launcher.lab.result.ExperimentResult.*;
 import io.gantry.launcher.text.Table;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The result of an experiment as text. */
 final class Summary {
@@ -54,17 +53,5 @@ final class Summary {
                         expectations,
                         result.name(),
                         result.passed() ? "passed." : "FAILED.");
-    }
-
-    private static String amount(@Nullable Double value, String unit) {
-        if (value == null) {
-            return "not reached";
-        }
-        return BigDecimal.valueOf(value)
-                        .round(new MathContext(value < 100 ? 3 : 4))
-                        .stripTrailingZeros()
-                        .toPlainString()
-                + (unit.equals("%") ? "" : " ")
-                + unit;
     }
 }

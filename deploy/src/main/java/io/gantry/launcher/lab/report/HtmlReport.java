@@ -102,7 +102,8 @@ final class HtmlReport {
         if (report.faults().isEmpty()) {
             return html.add("<p class=\"empty\">No fault was injected.</p></section>\n");
         }
-        html.add("<table><thead><tr><th>From<th>To<th>Fault<th>Recovery</thead>\n");
+        html.add(
+                "<table class=\"faults\"><thead><tr><th>From<th>To<th>Fault<th>Recovery</thead>\n");
         for (Report.Fault fault : report.faults()) {
             html.add(
                     "<tr><td>{}<td>{}<td>{}<td>{}</tr>\n",

@@ -82,7 +82,7 @@ record Plots(Report report) {
         int interval = timeStep();
         for (double second = 0; second <= report.seconds(); second += interval) {
             html.add(
-                    "<text x=\"{}%\" y=\"100%\" dy=\"17\" text-anchor=\"middle\">{}</text>",
+                    "<text class=\"tick\" x=\"{}%\" y=\"100%\" dy=\"17\" text-anchor=\"middle\">{}</text>",
                     x(second), clock(second));
         }
         html.add("<svg viewBox=\"0 0 100 100\" preserveAspectRatio=\"none\">\n");

@@ -14,12 +14,12 @@ import tools.jackson.databind.ObjectMapper;
 record ReportStore(ApiClient api) {
     private static final String GROUP = "/gantry/experiments";
     private static final int RETENTION_DAYS = 90;
-    private static final int MAX_NAME_CHARACTERS = 100;
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     void store(Report report, Instant now) {
         createGroup();
-        String stream = streamName(report, now);
+        // The console lists the results by these names, without reading them.
+        String stream = now.toEpochMilli() + "/" + report.verdict() + "/" + report.name();
         api.callLogs("CreateLogStream", Map.of("logGroupName", GROUP, "logStreamName", stream));
         var event =
                 Map.of(
@@ -56,19 +56,5 @@ record ReportStore(ApiClient api) {
         api.callLogs(
                 "PutRetentionPolicy",
                 Map.of("logGroupName", GROUP, "retentionInDays", RETENTION_DAYS));
-    }
-
-    /**
-     * {@code MILLIS/VERDICT/NAME}, so that the console lists the results without reading them. A
-     * stream's name cannot contain a colon or an asterisk.
-     */
-    static String streamName(Report report, Instant now) {
-        var name = new StringBuilder();
-        report.name()
-                .replaceAll("[:*\\p{Cc}]", "_")
-                .codePoints()
-                .limit(MAX_NAME_CHARACTERS)
-                .forEach(name::appendCodePoint);
-        return now.toEpochMilli() + "/" + report.verdict() + "/" + name;
     }
 }

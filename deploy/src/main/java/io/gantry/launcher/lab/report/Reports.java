@@ -1,13 +1,12 @@
 package io.gantry.launcher.lab.report;
 
+import static io.gantry.launcher.lab.result.Amounts.amount;
+
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.lab.report.Report.Fact;
 import io.gantry.launcher.lab.result.ExperimentResult;
-import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.TerminalText;
 import java.io.PrintStream;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,7 @@ public final class Reports {
     public static void store(ExperimentResult result, ApiClient api, PrintStream warnings) {
         try {
             new ReportStore(api).store(of(result), Instant.now());
-        } catch (Failure | ApiClient.RefusedException failed) {
+        } catch (RuntimeException failed) {
             warnings.println(
                     "Warning: the console will not show this result. "
                             + TerminalText.line(failed.getMessage()));
@@ -96,14 +95,10 @@ public final class Reports {
     }
 
     private static Report.Expectation expectation(ExperimentResult.Expectation each) {
-        Double measured = each.measured();
         return new Report.Expectation(
                 each.name(),
-                "at most "
-                        + BigDecimal.valueOf(each.limit()).stripTrailingZeros().toPlainString()
-                        + " "
-                        + each.unit(),
-                measured == null ? "did not recover" : amount(measured, each.unit()),
+                "at most " + amount(each.limit(), each.unit()),
+                amount(each.measured(), each.unit()),
                 each.passed());
     }
 
@@ -123,15 +118,6 @@ public final class Reports {
         }
         return subject
                 + (seconds == 0 ? " unaffected" : " recovered after " + amount(seconds, "s"));
-    }
-
-    /** Three significant digits, and all those before the point. */
-    private static String amount(double value, String unit) {
-        BigDecimal rounded =
-                value >= 100
-                        ? BigDecimal.valueOf(Math.round(value))
-                        : BigDecimal.valueOf(value).round(new MathContext(3));
-        return rounded.stripTrailingZeros().toPlainString() + " " + unit;
     }
 
     private static String list(List<String> items) {

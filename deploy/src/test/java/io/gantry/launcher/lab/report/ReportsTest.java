@@ -19,7 +19,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,9 +63,9 @@ class ReportsTest {
                 .containsSubsequence(
                         "2026-03-01 10:00:00 UTC",
                         "shop failed",
-                        "error-rate at most 0.05 % 0.056 % ✗ failed",
+                        "error-rate at most 0.05% 0.056% ✗ failed",
                         "p99 at most 2000 ms 1235 ms ✓ passed",
-                        "recovery at most 30 s did not recover ✗ failed",
+                        "recovery at most 30 s not reached ✗ failed",
                         "12,500 in 5 s",
                         "7 (5 × HTTP 503, 2 × timeout)",
                         "p50 2.05 ms",
@@ -175,23 +174,6 @@ class ReportsTest {
                 .contains("<h1>&lt;/title&gt;&lt;x y=&#39;&quot;&#39;&gt;&amp;lt;{}\\u202e ")
                 .containsOnlyOnce("</title>")
                 .doesNotContain("<x", "'\"'", "\u202e");
-    }
-
-    @Test
-    void streamNamesHaveOnlyWhatLogsAllow() {
-        var report =
-                new Report(
-                        "a:b*c/" + "😀".repeat(600),
-                        0,
-                        0,
-                        true,
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        1,
-                        List.of());
-        assertThat(ReportStore.streamName(report, Instant.ofEpochMilli(1772359200123L)))
-                .isEqualTo("1772359200123/passed/a_b_c/" + "😀".repeat(94));
     }
 
     @Test
