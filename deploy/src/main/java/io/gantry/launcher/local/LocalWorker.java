@@ -51,7 +51,10 @@ public record LocalWorker(Session session, Member member) {
     /** The id of its container instance; "-" if it has not registered. */
     public String instanceId() {
         try {
-            String identity = Files.readString(data().resolve("journal/identity"));
+            // The first line is a checksum.
+            String identity =
+                    Files.readString(data().resolve("journal/identity"))
+                            .replaceFirst("^[0-9a-f]+\n", "");
             return ShortText.shortName(
                     JsonMapper.shared()
                             .readTree(identity)
