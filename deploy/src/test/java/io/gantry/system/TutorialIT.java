@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 
 /** Runs the tutorial's commands as written, and compares their output with the page's. */
@@ -40,9 +39,11 @@ final class TutorialIT {
     }
 
     @Test
-    void theCommandsPrintWhatThePageShows(@TempDir Path directory) throws Exception {
+    void theCommandsPrintWhatThePageShows() throws Exception {
         Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "awsvpc needs root");
         List<Step> steps = steps(Files.readString(PAGE));
+        SharedInstallation shared = SharedInstallation.get();
+        Path directory = Files.createDirectory(shared.gantry.directory().resolve("tutorial"));
         Files.writeString(
                 directory.resolve("tutorial.sh"),
                 steps.stream()
@@ -50,7 +51,6 @@ final class TutorialIT {
                         .collect(Collectors.joining()));
         Files.createSymbolicLink(
                 directory.resolve("gantry"), Path.of(System.getProperty("gantry.script")));
-        SharedInstallation shared = SharedInstallation.get();
 
         String output =
                 shared.run(
