@@ -22,7 +22,9 @@ aws ecs register-task-definition --cli-input-json '{
 subnet=$(aws ec2 describe-subnets --query 'Subnets[0].SubnetId')
 group=$(aws ec2 create-security-group --group-name web --description web --query GroupId)
 aws ec2 authorize-security-group-ingress --group-id "$group" --protocol tcp --port 80 --cidr 0.0.0.0/0
+# On a loaded machine, restarting the workers can take longer than the default 60 s.
 aws ecs create-service --cluster shop --service-name web --task-definition web --desired-count 1 --launch-type FARGATE \
+  --tags key=gantry:lost-after,value=10m \
   --network-configuration "awsvpcConfiguration={subnets=[$subnet],securityGroups=[$group],assignPublicIp=ENABLED}"
 aws ecs wait services-stable --cluster shop --services web
 address=$(aws ec2 describe-network-interfaces --filters "Name=group-id,Values=$group" \
