@@ -103,6 +103,16 @@ public final class ContainerEngine implements AutoCloseable {
                 .exec();
     }
 
+    /** The process that has the number of the container's main process; null unless it runs. */
+    public @Nullable ProcessId process(String id) {
+        try {
+            Long pid = client.inspectContainerCmd(id).exec().getState().getPidLong();
+            return pid == null ? null : ProcessId.of(pid);
+        } catch (NotFoundException removed) {
+            return null;
+        }
+    }
+
     /** Sends SIGKILL to all of the containers at once. */
     void kill(Collection<String> ids) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

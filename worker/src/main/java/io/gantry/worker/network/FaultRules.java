@@ -11,6 +11,7 @@ import java.util.List;
 final class FaultRules {
     static final String TABLE_PREFIX = "table inet fault_";
     static final String ROOT_QDISC = "qdisc add dev eth0 root handle 1: htb";
+    private static final int MILLION = 1_000_000;
     private static final List<AddressRange> ENDPOINT =
             List.of(AddressRange.parse(TaskNetworks.ENDPOINT_ADDRESS));
 
@@ -66,10 +67,10 @@ final class FaultRules {
      */
     private static List<String> effect(Impairment fault) {
         var rules = new ArrayList<String>();
-        int loss = fault.effect().lossPercent();
+        long loss = Math.round(fault.effect().lossPercent() * MILLION / 100);
         if (loss > 0) {
             rules.add(
-                    (loss < 100 ? "numgen random mod 100 < " + loss + ' ' : "")
+                    (loss < MILLION ? "numgen random mod " + MILLION + " < " + loss + ' ' : "")
                             + "ip saddr set 0.0.0.0");
         }
         if (fault.effect().queues()) {

@@ -25,7 +25,7 @@ public record Impairment(
     public static final Duration MAX_DELAY = Duration.ofMinutes(4);
 
     /** What happens to the packets. Zero turns a part off. */
-    public record Effect(int lossPercent, Duration delay, Duration jitter, long bitsPerSecond) {
+    public record Effect(double lossPercent, Duration delay, Duration jitter, long bitsPerSecond) {
         public static Effect loss(int percent) {
             return new Effect(percent, Duration.ZERO, Duration.ZERO, 0);
         }
