@@ -105,7 +105,8 @@ public record RaftConfig(
      *     away for a moment need not be sent the whole state
      * @param segmentBytes size of the log's files; only whole ones are deleted
      * @param snapshotBytes of the log after which a snapshot is taken, however few entries they
-     *     are; if the last one was larger than this, the log must have grown by as much as that was
+     *     are; if the last one was larger than this, the log must have grown by as much as that
+     *     was, or writes must have nearly ceased
      * @param snapshotAge after which one is taken if anything has been applied since the last
      * @param freeBytes of the disk, without which a node does not start; below it a leader hands
      *     over, and below a quarter of it a node stops

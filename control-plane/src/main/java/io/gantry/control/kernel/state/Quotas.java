@@ -1,5 +1,7 @@
 package io.gantry.control.kernel.state;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -38,21 +40,36 @@ public final class Quotas {
         if (tx.before().level() < LEVEL) {
             return null;
         }
-        for (Quota quota : Schema.installed().quotas()) {
+        for (Quota quota : quotasOfGrownTables(tx)) {
             Table<?, ?> table = quota.table();
-            if (!tx.hasOpened(table)) {
-                continue;
-            }
-            int rows = tx.get(table).size();
-            if (rows > tx.before().get(table).size()) {
-                Reply.Rejected rejection =
-                        validate(tx, table.name(), rows, quota.defaultMax(), quota.errorCode());
-                if (rejection != null) {
-                    return rejection;
-                }
+            Reply.Rejected rejection =
+                    validate(
+                            tx,
+                            table.name(),
+                            tx.get(table).size(),
+                            quota.defaultMax(),
+                            quota.errorCode());
+            if (rejection != null) {
+                return rejection;
             }
         }
         return tx.regions().size() > tx.before().regions().size() ? validateRegions(tx) : null;
+    }
+
+    /** In the schema's order, which decides the error of a command that exceeds several. */
+    private static List<Quota> quotasOfGrownTables(Tx tx) {
+        var grown = new ArrayList<Table<?, ?>>();
+        for (Table<?, ?> table : tx.opened()) {
+            if (Schema.installed().hasQuota(table)
+                    && tx.get(table).size() > tx.before().get(table).size()) {
+                grown.add(table);
+            }
+        }
+        return grown.isEmpty()
+                ? List.of()
+                : Schema.installed().quotas().stream()
+                        .filter(quota -> grown.contains(quota.table()))
+                        .toList();
     }
 
     private static Reply.@Nullable Rejected validateRegions(Tx tx) {

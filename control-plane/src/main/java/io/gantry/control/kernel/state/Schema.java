@@ -3,10 +3,12 @@ package io.gantry.control.kernel.state;
 import io.gantry.common.check.Check;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -45,6 +47,7 @@ public final class Schema {
     private final List<Table<?, ?>> sharedTables = new ArrayList<>();
     private final Map<String, Table<?, ?>> tablesByName = new HashMap<>();
     private final List<Quotas.Quota> quotas = new ArrayList<>();
+    private final Set<Table<?, ?>> tablesWithQuota = new HashSet<>();
     private final Kinds<Command> commands = new Kinds<>();
     private final Kinds<Reply> replies = new Kinds<>();
     private final Kinds<Object> models = new Kinds<>();
@@ -82,6 +85,10 @@ public final class Schema {
     /** The tables that have a quota. Callers must not modify the list. */
     public List<Quotas.Quota> quotas() {
         return quotas;
+    }
+
+    boolean hasQuota(Table<?, ?> table) {
+        return tablesWithQuota.contains(table);
     }
 
     public Kinds<Command> commands() {
@@ -190,6 +197,7 @@ public final class Schema {
          * Limits a table's rows in each account and region; the operator can set another maximum.
          */
         public Builder quota(Table<?, ?> table, int defaultMax, String errorCode) {
+            schema.tablesWithQuota.add(table);
             schema.quotas.add(new Quotas.Quota(table, defaultMax, errorCode));
             return this;
         }

@@ -1,7 +1,9 @@
 package io.gantry.control.kernel.state;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.table.SortedTable;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,7 +26,23 @@ public final class Table<K extends Comparable<? super K>, V> {
 
     /** An index with the function that derives its key from a row; null leaves the row out. */
     record Index<I extends Comparable<? super I>, V>(
-            Table<I, Present> table, Function<V, @Nullable I> key) {}
+            Table<I, Present> table, Function<V, @Nullable I> key) {
+        /** Sorts the keys first, which is several times faster than inserting them at random. */
+        SortedTable<I, Present> build(SortedTable<?, V> rows) {
+            var keys = new ArrayList<I>(rows.size());
+            rows.forEach(
+                    (_, row) -> {
+                        I derived = key.apply(row);
+                        if (derived != null) {
+                            keys.add(derived);
+                        }
+                    });
+            Collections.sort(keys);
+            var index = SortedTable.<I, Present>empty().edit();
+            keys.forEach(each -> index.put(each, Present.YES));
+            return index.done();
+        }
+    }
 
     private final String name;
     private final Scope scope;
@@ -116,13 +134,13 @@ public final class Table<K extends Comparable<? super K>, V> {
         }
     }
 
-    /** Adds a value that {@link #forEachStored} produced. */
+    /** Adds a value that {@link #forEachStored} produced, without indexing it. */
     @SuppressWarnings("unchecked") // The snapshot decoded it as storedType.
     void load(Tx tx, Object stored) {
         if (key == null) {
             tx.editor(this).put((K) stored, (V) Present.YES);
         } else {
-            tx.replace(this, key.apply((V) stored), null, (V) stored);
+            tx.editor(this).put(key.apply((V) stored), (V) stored);
         }
     }
 

@@ -19,6 +19,10 @@ public final class Tx implements View {
     private final long sequence;
     private final long nowMillis;
     private final SortedTable.@Nullable Editor<?, ?>[] editors;
+
+    /** The tables that have an editor; a command opens few of all services' tables. */
+    private final List<Table<?, ?>> opened = new ArrayList<>();
+
     private final List<Participant> participants = new ArrayList<>(1);
     private final Changes.Builder changes = new Changes.Builder();
     private SortedTable<AccountRegion, State> regions;
@@ -76,8 +80,8 @@ public final class Tx implements View {
         return editors[table.slot()] == null ? before.get(table, key) : editor(table).get(key);
     }
 
-    boolean hasOpened(Table<?, ?> table) {
-        return editors[table.slot()] != null;
+    List<Table<?, ?>> opened() {
+        return opened;
     }
 
     /** Inserts or replaces a row and updates the table's indexes. */
@@ -91,7 +95,7 @@ public final class Tx implements View {
         replace(table, key, get(table, key), null);
     }
 
-    <K extends Comparable<? super K>, V> void replace(
+    private <K extends Comparable<? super K>, V> void replace(
             Table<K, V> table, K key, @Nullable V old, @Nullable V row) {
         for (Table.Index<?, V> index : table.indexes()) {
             reindex(index, old, row);
@@ -123,6 +127,7 @@ public final class Tx implements View {
         if (editor == null) {
             editor = before.get(table).edit();
             editors[slot] = editor;
+            opened.add(table);
         }
         return (SortedTable.Editor<K, V>) editor;
     }
@@ -197,6 +202,9 @@ public final class Tx implements View {
     }
 
     private void adopt(Table<?, ?> table, State source) {
+        if (editors[table.slot()] == null) {
+            opened.add(table);
+        }
         editors[table.slot()] = source.get(table).edit();
     }
 
@@ -228,11 +236,8 @@ public final class Tx implements View {
 
     SortedTable<?, ?>[] tables() {
         SortedTable<?, ?>[] tables = before.copyOfTables();
-        for (int slot = 0; slot < tables.length; slot++) {
-            SortedTable.Editor<?, ?> editor = editors[slot];
-            if (editor != null) {
-                tables[slot] = editor.done();
-            }
+        for (Table<?, ?> table : opened) {
+            tables[table.slot()] = editor(table).done();
         }
         return tables;
     }

@@ -3,19 +3,23 @@ package io.gantry.control.kernel.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.raft.codec.DeduplicationTable;
 import io.gantry.control.kernel.raft.codec.LogCodec;
 import io.gantry.control.kernel.raft.snapshot.SnapshotFile;
+import io.gantry.control.kernel.raft.snapshot.SnapshotTables;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Outcome;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Task;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -87,6 +91,32 @@ class SnapshotFileTest {
 
     private static boolean isPinned(Service service) {
         return service.deployments().stream().anyMatch(each -> !each.imageDigests().isEmpty());
+    }
+
+    @Test
+    void aStateThatIsLargeEnoughForSeveralThreadsComesBack() throws IOException {
+        State small = stateAfter(1, 3_000);
+        Task sample = ClusterState.of(small).tasks().values().findFirst().orElseThrow();
+        var tables = new SnapshotTables();
+        var tasks = new ArrayList<Task>();
+        for (int i = 1; i <= 12_000; i++) {
+            tasks.add(
+                    new Task(
+                            new TaskId(1, i),
+                            sample.origin(),
+                            sample.tags(),
+                            sample.progress(),
+                            i));
+            tables.add("tasks", tasks.getLast());
+        }
+        State state = tables.state(SnapshotFile.Header.of(1, 1, small, DeduplicationTable.NONE));
+        Path file = directory.resolve("snapshot");
+        SnapshotFile.write(file, 1, 1, state, DeduplicationTable.NONE);
+        assertThat(Files.size(file)).isGreaterThan(4 << 20);
+        ClusterState read = ClusterState.of(SnapshotFile.read(file).state());
+        assertThat(read.tasks().values().toList()).isEqualTo(tasks);
+        assertThat(read.tasksOn(sample.worker()).toList()).isEqualTo(tasks);
+        assertThat(read.tasksByCluster().size()).isEqualTo(tasks.size());
     }
 
     @Test

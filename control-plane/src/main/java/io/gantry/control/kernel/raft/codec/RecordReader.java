@@ -1,6 +1,7 @@
 package io.gantry.control.kernel.raft.codec;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import io.gantry.control.kernel.state.Interned;
 import io.gantry.control.kernel.state.Schema;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -148,6 +149,7 @@ final class RecordReader extends ValueDeserializer<Object> {
                     isCollection(component.getType())
                             && !component.getAnnotatedType().isAnnotationPresent(Nullable.class),
                     component.getType() == String.class
+                            || Interned.class.isAssignableFrom(component.getType())
                             || (component.getType().isRecord() && isText(component.getType())));
         }
 

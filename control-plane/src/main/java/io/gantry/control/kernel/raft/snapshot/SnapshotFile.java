@@ -8,7 +8,6 @@ import io.gantry.control.kernel.raft.codec.UndecodableException;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.State;
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -17,6 +16,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -35,14 +35,11 @@ import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.type.TypeReference;
 
 /**
  * A state in a file: a magic number and the format, a header, then table after table its name and
  * its rows in the order of their keys, the number of rows of each, and at last a CRC-32C of all
- * that and another magic number. Neither writing nor reading holds more than a row at a time.
+ * that and another magic number. Neither writing nor reading buffers the whole file.
  */
 public final class SnapshotFile {
 
@@ -54,7 +51,6 @@ public final class SnapshotFile {
     private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
     private static final int TAIL_BYTES = Integer.BYTES + Long.BYTES;
     private static final int BUFFER_BYTES = 1 << 16;
-    private static final String END = "end";
 
     private SnapshotFile() {}
 
@@ -160,7 +156,7 @@ public final class SnapshotFile {
                         }
                         content.writePOJO(row);
                     });
-            content.writeString(END);
+            content.writeString(SnapshotContent.END);
             content.writePOJO(counts);
         }
     }
@@ -205,42 +201,13 @@ public final class SnapshotFile {
         int format = verify(name, channel);
         long size = channel.size();
         channel.position(HEAD_BYTES);
-        var content = new Limited(channel, size - HEAD_BYTES - TAIL_BYTES);
-        try (JsonParser in = Records.CBOR.createParser(new BufferedInputStream(content))) {
-            in.nextToken();
-            Header header = in.readValueAs(Header.class);
-            return new Scanned(format, header, readRows(in, rows), size);
-        } catch (JacksonException | UndecodableException malformed) {
+        var content =
+                new SnapshotContent(new Limited(channel, size - HEAD_BYTES - TAIL_BYTES), size);
+        try {
+            Header header = content.header();
+            return new Scanned(format, header, content.rows(rows), size);
+        } catch (JacksonException | UndecodableException | UncheckedIOException malformed) {
             throw new IOException("snapshot " + name + " cannot be read", malformed);
-        }
-    }
-
-    private static Map<String, Integer> readRows(JsonParser in, BiConsumer<String, Object> rows) {
-        var counts = new TreeMap<String, Integer>();
-        String table = "";
-        Class<?> type = null;
-        for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
-            if (token == JsonToken.VALUE_STRING) {
-                table = in.getString();
-                if (table.equals(END)) {
-                    in.nextToken();
-                    checkCounts(counts, in.readValueAs(new TypeReference<>() {}));
-                    return counts;
-                }
-                type = SnapshotTables.rowsOf(table);
-            } else if (type == null) {
-                throw new UndecodableException("unknown table: " + table);
-            } else {
-                rows.accept(table, in.readValueAs(type));
-                counts.merge(table, 1, Integer::sum);
-            }
-        }
-        throw new UndecodableException("no end");
-    }
-
-    private static void checkCounts(Map<String, Integer> read, Map<String, Integer> written) {
-        if (!read.equals(written)) {
-            throw new UndecodableException("rows read: " + read + ", written: " + written);
         }
     }
 

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a snapshot is due and writes it on a thread of its own. Ratis asks for one on the
- * thread that applies, after everything that it applies: one such call begins a snapshot, a later
- * one reports it.
+ * Writes each snapshot that is due on a thread of its own. Ratis asks for one on the thread that
+ * applies, after everything that it applies: one such call begins a snapshot, a later one reports
+ * it.
  */
 public final class SnapshotTaker implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SnapshotTaker.class);
@@ -29,7 +29,7 @@ public final class SnapshotTaker implements AutoCloseable {
     private static final double USUAL_BYTES_OF_A_ROW = 300;
 
     private final SnapshotStore store;
-    private final Thresholds thresholds;
+    private final SnapshotSchedule schedule;
     private final Clock clock;
     private final ExecutorService writer =
             Executors.newSingleThreadExecutor(
@@ -41,14 +41,11 @@ public final class SnapshotTaker implements AutoCloseable {
     private volatile SnapshotStats stats = SnapshotStats.NONE;
     private volatile double bytesOfARow = USUAL_BYTES_OF_A_ROW;
     private long reported = RaftLog.INVALID_LOG_INDEX;
-    private long begunBytes;
-    private long begunNanos;
 
     public SnapshotTaker(SnapshotStore store, Thresholds thresholds, Clock clock) {
         this.store = store;
-        this.thresholds = thresholds;
+        this.schedule = new SnapshotSchedule(thresholds, clock.nanoTime());
         this.clock = clock;
-        this.begunNanos = clock.nanoTime();
     }
 
     /** Index of the latest snapshot that is on the disk, or -1. */
@@ -69,8 +66,7 @@ public final class SnapshotTaker implements AutoCloseable {
     public void restored(long index, State state, Path file, long bytes) throws IOException {
         finished = Math.max(finished, index);
         reported = finished;
-        begunBytes = bytes;
-        begunNanos = clock.nanoTime();
+        schedule.begun(bytes, clock.nanoTime());
         stats = stats.taken(index, Files.getLastModifiedTime(file).toMillis(), Files.size(file), 0);
         measure(state);
     }
@@ -96,8 +92,7 @@ public final class SnapshotTaker implements AutoCloseable {
         }
         if (!writing && isDue(at.getIndex(), state, bytes)) {
             writing = true;
-            begunBytes = bytes;
-            begunNanos = clock.nanoTime();
+            schedule.begun(bytes, clock.nanoTime());
             writer.execute(() -> write(at, state, deliveries));
         }
         return RaftLog.INVALID_LOG_INDEX;
@@ -111,16 +106,7 @@ public final class SnapshotTaker implements AutoCloseable {
         if (failing) {
             return clock.nanoTime() - retryNanos >= 0;
         }
-        long logged = bytes - begunBytes;
-        boolean isMuch = entries >= thresholds.entries() || logged >= thresholds.bytes();
-        return (isMuch && pays(state, logged))
-                || clock.nanoTime() - begunNanos >= thresholds.age().toNanos();
-    }
-
-    /** It writes everything anew: where that is much, it should be no more than the log was. */
-    private boolean pays(State state, long logged) {
-        double expected = rows(state) * bytesOfARow;
-        return expected < thresholds.bytes() || logged >= expected;
+        return schedule.isDue(entries, bytes, () -> rows(state) * bytesOfARow, clock.nanoTime());
     }
 
     private void write(TermIndex at, State state, DeduplicationTable deliveries) {

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.state;
 
+import io.gantry.control.kernel.state.Interned;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +15,7 @@ import software.amazon.awssdk.services.ecs.model.Tag;
  * @param kept whether the task goes on if its worker returns before it has been replaced; such a
  *     task has no lease, so its replacement may run beside it for a while
  */
-public record DisconnectPolicy(long afterMillis, boolean kept) {
+public record DisconnectPolicy(long afterMillis, boolean kept) implements Interned {
     /** On a service or a cluster: after how long its tasks are lost, such as 30s, 5m or never. */
     public static final String TAG = "gantry:lost-after";
 

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.state;
 
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
+import io.gantry.control.kernel.state.Interned;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.AwsVpcConfiguration;
@@ -25,7 +26,8 @@ public record Footprint(
         List<String> attributes,
         int gpus,
         @Nullable AwsVpcConfiguration network,
-        @Nullable TaskVolume volume) {
+        @Nullable TaskVolume volume)
+        implements Interned {
     public Footprint {
         ports = List.copyOf(ports);
         attributes = List.copyOf(attributes);

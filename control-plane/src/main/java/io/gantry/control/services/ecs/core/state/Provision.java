@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.state;
 
+import io.gantry.control.kernel.state.Interned;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *     go
  */
 public record Provision(
-        @Nullable String provider, @Nullable String platformVersion, boolean balancing) {
+        @Nullable String provider, @Nullable String platformVersion, boolean balancing)
+        implements Interned {
 
     /** What tasks of a plain launch type have. */
     public static final Provision NONE = new Provision(null, null, false);
