@@ -35,6 +35,9 @@ final class EfsPayloads {
      */
     AcsTask resolve(State root, ClusterState state, Task task, AcsTask payload)
             throws MountDeniedException {
+        if (payload.volumes().isEmpty()) {
+            return payload;
+        }
         TaskDefinitionRow row =
                 Check.present(
                         state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition());

@@ -44,9 +44,19 @@ record TaskRoles(@Nullable RoleCredentials application, @Nullable RoleCredential
         return new TaskRoles(application, execution);
     }
 
+    /** Whether a task may have a role; a cheap test that spares all work for those without. */
+    static boolean mayHaveAny(Task task, TaskDefinitionRow row) {
+        return task.overrides() != null
+                || row.definition().taskRoleArn() != null
+                || row.definition().executionRoleArn() != null;
+    }
+
     /** Roles named when the task was run come before those of its definition. */
     static List<AssumedRole> assumedBy(
             InstallationIdentity realm, Task task, TaskDefinitionRow row) {
+        if (!mayHaveAny(task, row)) {
+            return List.of();
+        }
         TaskDefinition definition = row.definition();
         TaskOverride overrides = task.overrides();
         String application = overrides == null ? null : overrides.taskRoleArn();

@@ -26,6 +26,7 @@ import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.volume.TaskVolumes;
 import io.gantry.control.services.efs.auth.MountDeniedException;
@@ -291,21 +292,14 @@ final class WorkerSession {
             return true;
         }
         ClusterState state = states.stateOf(task.id());
+        TaskDefinitionRow row = definition(state, task);
         String violation =
                 context.roles()
                         .violation(
                                 TaskRoles.assumedBy(
-                                        Check.present(state.realm(), "realm"),
-                                        task,
-                                        Check.present(
-                                                state.taskDefinitions().get(task.taskDefinition()),
-                                                task.taskDefinition())));
+                                        Check.present(state.realm(), "realm"), task, row));
         String volume =
-                TaskVolumes.nameIn(
-                        Check.present(
-                                        state.taskDefinitions().get(task.taskDefinition()),
-                                        task.taskDefinition())
-                                .definition());
+                row.definition().volumes().isEmpty() ? null : TaskVolumes.nameIn(row.definition());
         if (volume != null && task.footprint().volume() == null) {
             // Task sets have no member for it.
             violation =
@@ -318,6 +312,11 @@ final class WorkerSession {
         }
         failToStart(states, task, violation);
         return false;
+    }
+
+    private static TaskDefinitionRow definition(ClusterState state, Task task) {
+        return Check.present(
+                state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition());
     }
 
     private void failToStart(WorkerStates states, Task task, String violation) {
@@ -366,12 +365,15 @@ final class WorkerSession {
     }
 
     private TaskRoles roles(ClusterState state, Task task) {
+        TaskDefinitionRow row = definition(state, task);
+        if (!TaskRoles.mayHaveAny(task, row)) {
+            return TaskRoles.NONE;
+        }
         InstallationIdentity identity = Check.present(state.realm(), "realm");
         return TaskRoles.of(
                 identity,
                 task,
-                Check.present(
-                        state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition()),
+                row,
                 RoleKeys.of(identity, RootKeys.at(state.state(), task.times().createdAt())),
                 context.clock().now());
     }
