@@ -68,6 +68,11 @@ lint_python
 check_console
 start_dockerd
 
+# Maven would take the classes of a quick build for up to date, and not analyze them.
+if [ -e deploy/target/unanalyzed ]; then
+    rm -rf -- ./*/target/classes/io deploy/target/unanalyzed
+fi
+
 status=0
 rm -rf -- ./*/target/surefire-reports ./*/target/failsafe-reports
 env -u GANTRY_HOME AWS_EC2_METADATA_DISABLED=true mvn -B -T2 verify "${options[@]}" "$@" || status=$?

@@ -37,6 +37,8 @@ main() {
     cp -- "$repository/LICENSE" "$repository/NOTICE" "$target"
     cp -- "$repository/deploy/README.md" "$target/README.md"
     cp -R -- "$repository/docs" "$target/docs"
+    mkdir -- "$target/examples"
+    cp -R -- "$repository/examples/experiments" "$target/examples"
     make_runtime "$target/runtime"
     chmod -R u+w,go-w,a+rX -- "$target"
     # The caches remember the times of the jars, so these come first.

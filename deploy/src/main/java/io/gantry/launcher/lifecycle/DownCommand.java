@@ -32,8 +32,7 @@ import picocli.CommandLine.Option;
             "Data is kept, and the next \"gantry up\" restarts the services."
         })
 public final class DownCommand implements Callable<Integer> {
-    private static final Duration LIMIT =
-            Distribution.isTraining() ? Duration.ofMinutes(3) : Duration.ofSeconds(10);
+    private static final Duration LIMIT = Duration.ofSeconds(10);
 
     @Mixin private final HomeOption home = new HomeOption();
 

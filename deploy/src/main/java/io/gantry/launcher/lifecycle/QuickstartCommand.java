@@ -14,6 +14,8 @@ import io.gantry.launcher.options.ShapeOptions;
 import io.gantry.launcher.sample.Sample;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
+import io.gantry.launcher.text.ShellText;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,14 +57,13 @@ public final class QuickstartCommand implements Callable<Integer> {
                 export AWS_ACCESS_KEY_ID=%s
                 export AWS_SECRET_ACCESS_KEY=%s
 
-                Try next:
-                aws ecs describe-services --services %s
-                aws ecs list-tasks --service-name %s
-                aws ecs update-service --service %s --desired-count 4
-
+                The service and its reply:
                 %s  %s
 
                 Console (this link signs you in once; "gantry console" prints a new one):
+                %s
+
+                Try next:
                 %s
                 """,
                 session.installation().controlPlane().getFirst().url(),
@@ -70,11 +71,25 @@ public final class QuickstartCommand implements Callable<Integer> {
                 session.region(),
                 credentials.accessKey(),
                 credentials.secret(),
-                Sample.SERVICE,
-                Sample.SERVICE,
-                Sample.SERVICE,
                 sample.url(),
                 sample.reply(),
-                ConsoleCommand.link(session.remote()));
+                ConsoleCommand.link(session.remote()),
+                nextCommands());
+    }
+
+    /** The start scripts pass the name that they were called by, and where the examples are. */
+    private static String nextCommands() {
+        String gantry = ShellText.word(System.getProperty("gantry.command", "gantry"));
+        Path examples = Path.of(System.getProperty("gantry.examples", "examples"));
+        Path here = Path.of("").toAbsolutePath();
+        Path experiment =
+                (examples.startsWith(here) ? here.relativize(examples) : examples)
+                        .resolve("experiments/zone-loss.yaml");
+        return """
+    %1$s tasks
+    %1$s chaos run %2$s
+    eval "$(%1$s env)" && aws ecs update-service --service %3$s --desired-count 4\
+    """
+                .formatted(gantry, ShellText.word(experiment.toString()), Sample.SERVICE);
     }
 }

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The built program.
@@ -15,9 +14,6 @@ import java.util.Set;
  *     the caches that make processes start faster
  */
 public record Distribution(Path home) {
-    /** Whose lives are written down in training: one of each kind, as each fills a cache. */
-    private static final Set<String> PUPILS = Set.of("n1", "w1");
-
     /** The one that this very process runs from. */
     public static Distribution own() {
         // Classes out of a cache may not know the jar that they came from.
@@ -37,11 +33,6 @@ public record Distribution(Path home) {
         return home.resolve(kind.command() + ".aot");
     }
 
-    /** Whether the processes are run to write down what they load, which takes them a while. */
-    public static boolean isTraining() {
-        return System.getenv("GANTRY_TRAINING") != null;
-    }
-
     public static Path java() {
         return Path.of(System.getProperty("java.home"), "bin", "java");
     }
@@ -53,11 +44,15 @@ public record Distribution(Path home) {
         command.add(java().toString());
         command.add("@" + home.resolve("jvm").resolve(kind.command() + ".args"));
         Path cache = cache(kind);
-        if (isTraining() && PUPILS.contains(member.name())) {
-            command.add("-XX:AOTCacheOutput=" + cache + ".new");
-        } else if (Files.exists(cache)) {
+        // The scripts make the caches from these lists.
+        String lists = System.getProperty("gantry.class-lists");
+        if (Files.exists(cache)) {
             command.add("-XX:AOTCache=" + cache);
             command.add("-Xlog:aot=off,cds=off");
+        } else if (lists != null) {
+            command.add(
+                    "-XX:DumpLoadedClassList=%s/%s-%s.list"
+                            .formatted(lists, kind.command(), member.name()));
         }
         String extra = System.getenv("GANTRY_JAVA_OPTS");
         if (extra != null && !extra.isBlank()) {

@@ -46,7 +46,7 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceResponse;
 /** A web service of two tasks behind a load balancer, deployed through the public API. */
 public final class Sample {
     public static final String SERVICE = "hello";
-    private static final int TASKS = Distribution.isTraining() ? 12 : 2;
+    private static final int TASKS = 2;
     private static final String CONTAINER = "web";
     private static final int GRACE_SECONDS = 60;
     private static final int CONTAINER_PORT = 8080;
