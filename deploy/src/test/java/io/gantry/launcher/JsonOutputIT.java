@@ -72,8 +72,8 @@ final class JsonOutputIT {
         assertThat(lines("audit")).allMatch(line -> line.has("eventName"));
         assertThat(lines("logs n1"))
                 .allMatch(line -> line.path("process").stringValue().equals("n1"));
-        assertThat(lines("logs hello"))
-                .allMatch(line -> line.path("taskArn").stringValue().startsWith("arn:"));
+        // The sample service logs nothing.
+        assertThat(run("logs hello --json")).isEmpty();
     }
 
     private static Instant time(JsonNode json, String pointer) {
@@ -92,7 +92,12 @@ final class JsonOutputIT {
 
     private String run(String command) throws Exception {
         GantryScript.Result result =
-                GantryScript.packed(directory, directory.resolve("home")).run(command.split(" "));
+                new GantryScript(
+                                directory,
+                                directory.resolve("home"),
+                                Path.of(System.getProperty("gantry.distribution")),
+                                Path.of(System.getProperty("java.home")))
+                        .run(command.split(" "));
         assertThat(result.code()).as("%s: %s", command, result.output()).isZero();
         return result.output();
     }
