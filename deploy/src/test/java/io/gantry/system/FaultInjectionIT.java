@@ -238,19 +238,24 @@ class FaultInjectionIT {
         String victim = task("front").taskArn();
         var full =
                 experiment("full", "{kind: memory-pressure, memory: 100%, at: 0s, duration: 10s}");
-        Container killed =
-                Patiently.await(
-                        "the kill",
-                        () -> {
-                            Container container =
-                                    ecs.describeTasks(r -> r.cluster(CLUSTER).tasks(victim))
-                                            .tasks()
-                                            .getFirst()
-                                            .containers()
-                                            .getFirst();
-                            return container.exitCode() == null ? null : container;
-                        });
-        assertThat(killed.reason()).contains("OutOfMemory");
+        if (new ProcessBuilder("sh", "-c", "echo -999 >/proc/self/oom_score_adj").start().waitFor()
+                == 0) {
+            Container killed =
+                    Patiently.await(
+                            "the kill",
+                            () -> {
+                                Container container =
+                                        ecs.describeTasks(r -> r.cluster(CLUSTER).tasks(victim))
+                                                .tasks()
+                                                .getFirst()
+                                                .containers()
+                                                .getFirst();
+                                return container.exitCode() == null ? null : container;
+                            });
+            assertThat(killed.reason()).contains("OutOfMemory");
+        } else {
+            assertThat(full.get().output()).contains("without CAP_SYS_RESOURCE");
+        }
         assertPassed(full);
         Patiently.awaitTrue("the recovery", () -> stressors() == 0 && answers("back"));
     }

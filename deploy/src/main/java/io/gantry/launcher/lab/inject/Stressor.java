@@ -28,8 +28,7 @@ record Stressor(Process process) {
      */
     static final String MEMORY =
             """
-            echo -999 >/proc/self/oom_score_adj || exit
-            echo ready
+            if echo -999 2>/dev/null >/proc/self/oom_score_adj; then echo ready; else echo killable; fi
             dd if=/dev/zero bs="$amount" count=1 iflag=fullblock | sleep infinity
             """;
 
@@ -68,7 +67,10 @@ record Stressor(Process process) {
             var stressor =
                     new Stressor(new ProcessBuilder(command).redirectErrorStream(true).start());
             String line = stressor.process().inputReader().readLine();
-            if (!"ready".equals(line) && container.runs()) {
+            if ("killable".equals(line)) {
+                System.err.println(
+                        "Warning: without CAP_SYS_RESOURCE, a task that runs out of memory may lose the pressure instead of its application.");
+            } else if (!"ready".equals(line) && container.runs()) {
                 stressor.stop();
                 throw new Failure("Cannot start the load in a container's cgroup: " + line);
             }
