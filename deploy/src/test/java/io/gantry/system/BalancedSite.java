@@ -174,6 +174,10 @@ abstract class BalancedSite {
     }
 
     String get(int port) {
+        return get(address, port);
+    }
+
+    static String get(String address, int port) {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, port), 10_000);
             socket.setSoTimeout(20_000);

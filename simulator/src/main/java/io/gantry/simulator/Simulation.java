@@ -134,7 +134,7 @@ public final class Simulation {
             live(plan.length().toNanos());
             users.end();
             new Troublemaker(world, this::note).mendAll();
-            note("everything is mended");
+            note("all faults are healed");
             settle();
         } catch (RuntimeException | AssertionError broken) {
             failure = failure == null ? broken : failure;

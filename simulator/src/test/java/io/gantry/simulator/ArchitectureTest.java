@@ -38,6 +38,18 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    /** A snapshot names real webhooks and machines; nothing here may be able to reach them. */
+    @Test
+    void noCallLeavesASimulation() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        "java\\.net\\.(http\\..*|.*Socket|.*URLConnection)|java\\.nio\\.channels\\..*Socket.*|java\\.lang\\.ProcessBuilder|io\\.vertx\\..*"
+                                + "|io\\.gantry\\..*\\.(NodeCalls|OutboundClient|HttpWebhooks|ProgramProvider|Prometheus|S3BlobStore)")
+                .check(CLASSES);
+    }
+
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.gantry.simulator.(*)..").should().beFreeOfCycles().check(CLASSES);

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SimulationTest {
-    private static final int SEEDS = Long.getLong("gantry.seed") == null ? 60 : 200;
+    private static final int SEEDS =
+            Long.getLong("gantry.seed") == null ? 60 : Integer.getInteger("gantry.seeds", 2_000);
 
     private static List<String> told(long seed) {
         var shape = new Plan.Shape(Scenario.ALL, 3, 0, 0, Duration.ofMinutes(2), 6);
@@ -25,7 +26,10 @@ class SimulationTest {
         assertThat(told(seed)).hasSizeGreaterThan(100).isEqualTo(told(seed));
     }
 
-    /** The seeds are fixed; {@code -Dgantry.seed=N} starts elsewhere, as the full test run does. */
+    /**
+     * Runs seeds 1 to 60. With {@code -Dgantry.seed=N}, as in the full test run, it runs 2,000 from
+     * N, or as many as {@code -Dgantry.seeds} says.
+     */
     @Test
     void allIsWellInTheEnd() throws InterruptedException {
         long first = Long.getLong("gantry.seed", 1);

@@ -2,6 +2,7 @@ package io.gantry.launcher.planning;
 
 import io.gantry.common.config.Amount;
 import io.gantry.control.kernel.raft.Backup;
+import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.launcher.text.Durations;
 import io.gantry.launcher.text.TerminalText;
@@ -9,8 +10,10 @@ import io.gantry.simulator.forecast.BadQuestion;
 import io.gantry.simulator.forecast.Change;
 import io.gantry.simulator.forecast.Forecast;
 import io.gantry.simulator.forecast.Incident;
+import io.gantry.simulator.forecast.Load;
 import io.gantry.simulator.forecast.Machines;
 import io.gantry.simulator.forecast.Question;
+import io.gantry.simulator.forecast.Question.Assumptions;
 import io.gantry.simulator.forecast.Question.Programs;
 import io.gantry.simulator.forecast.Report;
 import java.io.IOException;
@@ -60,6 +63,15 @@ final class ForecastOptions {
     private List<String> deployments = new ArrayList<>();
 
     @Option(
+            names = "--load",
+            paramLabel = "SERVICE=LOAD[@TIME]",
+            description = {
+                "load for autoscaling: web=60 is 60 %% CPU on each task at the snapshot's desired count, web=200/s is requests per second; repeatable",
+                "Without TIME it holds from the start"
+            })
+    private List<String> loads = new ArrayList<>();
+
+    @Option(
             names = "--pull",
             paramLabel = "TIME",
             converter = Durations.Span.class,
@@ -81,6 +93,27 @@ final class ForecastOptions {
     private Duration healthy = Duration.ofSeconds(30);
 
     @Option(
+            names = "--ready",
+            paramLabel = "TIME",
+            converter = Durations.Span.class,
+            description =
+                    "time until a started container passes a load balancer's health check (default: 0s)")
+    private Duration ready = Assumptions.DEFAULT.ready();
+
+    @Option(
+            names = "--boot",
+            paramLabel = "TIME",
+            converter = Durations.Span.class,
+            description = "time for an instance of an Auto Scaling group to boot (default: 1m)")
+    private Duration boot = Assumptions.DEFAULT.boot();
+
+    @Option(
+            names = "--scaling-timing",
+            paramLabel = "fast|aws",
+            description = "the installation's setting of that name (default: fast)")
+    private String scalingTiming = "fast";
+
+    @Option(
             names = "--missing",
             paramLabel = "IMAGE",
             description = "an image that cannot be pulled; repeatable")
@@ -96,6 +129,7 @@ final class ForecastOptions {
                 || !(failures.isEmpty()
                         && drains.isEmpty()
                         && deployments.isEmpty()
+                        && loads.isEmpty()
                         && missing.isEmpty());
     }
 
@@ -115,6 +149,7 @@ final class ForecastOptions {
                             Math.max(1, nodes),
                             Duration.ofMinutes(minutes == null ? 30 : minutes),
                             new Programs(pull, start, healthy, Set.copyOf(missing)),
+                            assumptions(),
                             incidents());
             Consumer<String> diary = json ? System.err::println : System.out::println;
             Report report =
@@ -138,7 +173,7 @@ final class ForecastOptions {
             System.err.println(wrong.getMessage());
             return NOT_UNDERSTOOD;
         } catch (IOException unreadable) {
-            System.err.println("This cannot be simulated: " + unreadable.getMessage());
+            System.err.println("Cannot simulate:  " + unreadable.getMessage());
             return NOT_UNDERSTOOD;
         }
     }
@@ -154,14 +189,26 @@ final class ForecastOptions {
         int others = state.state().regions().size();
         if (others > 0) {
             System.err.println(
-                    "The snapshot has %d more regions or accounts, which are left out."
+                    "Only the home account and region are simulated; the snapshot has %d more."
                             .formatted(others));
         }
         return ClusterState.of(state.state().homeOnly());
     }
 
+    private Assumptions assumptions() {
+        Timing timing = Timing.parse(scalingTiming);
+        if (timing == null) {
+            throw new BadQuestion("--scaling-timing must be fast or aws.");
+        }
+        return new Assumptions(ready, boot, timing);
+    }
+
     private List<Incident> incidents() throws IOException {
         var incidents = new ArrayList<Incident>();
+        for (String given : loads) {
+            var when = When.of(given, Duration.ZERO);
+            incidents.add(new Incident.LoadChange(when.at(), Load.parse(when.what())));
+        }
         for (String given : failures) {
             var when = When.of(given);
             incidents.add(new Incident.Loss(when.at(), Machines.parse(when.what())));
@@ -186,11 +233,13 @@ final class ForecastOptions {
     record When(String what, Duration at) {
 
         static When of(String given) {
+            return of(given, Duration.ofMinutes(1));
+        }
+
+        static When of(String given, Duration fallback) {
             int sign = given.lastIndexOf('@');
             Duration at = sign < 0 ? null : Amount.duration(given.substring(sign + 1));
-            return at == null
-                    ? new When(given, Duration.ofMinutes(1))
-                    : new When(given.substring(0, sign), at);
+            return at == null ? new When(given, fallback) : new When(given.substring(0, sign), at);
         }
     }
 }

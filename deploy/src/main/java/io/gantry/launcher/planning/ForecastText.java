@@ -23,15 +23,19 @@ final class ForecastText {
     static String of(Report report) {
         var page = new ForecastText(report);
         report.incidents().forEach(page::add);
+        page.addActivities();
         page.addServices();
+        page.addTargetGroups();
+        page.addLoads();
         page.addTasks();
         page.addRooms();
+        report.warnings().forEach(page::line);
         page.line(
                 "%s after %s."
                         .formatted(
                                 report.whole()
-                                        ? "All services have what they want"
-                                        : "Not all is as it should be",
+                                        ? "All services are at their desired count"
+                                        : "Not everything has recovered",
                                 span(report.seconds())));
         return page.text.toString();
     }
@@ -47,6 +51,64 @@ final class ForecastText {
     private void add(Happened incident) {
         line("After %s %s".formatted(span(incident.atSeconds()), incident.what()));
         incident.results().forEach(result -> line("  " + result));
+    }
+
+    private void addActivities() {
+        if (!report.activities().isEmpty()) {
+            var table = new Table("TIME", "RESOURCE", "ACTIVITY");
+            report.activities()
+                    .forEach(
+                            each -> table.row(span(each.atSeconds()), each.subject(), each.what()));
+            add(table);
+        }
+    }
+
+    private void addTargetGroups() {
+        if (!report.targetGroups().isEmpty()) {
+            var table =
+                    new Table(
+                            "TARGET GROUP",
+                            "HEALTHY AT START",
+                            "LOWEST",
+                            "AT END",
+                            "NONE HEALTHY",
+                            "DEAD TARGET IN USE");
+            report.targetGroups()
+                    .forEach(
+                            each ->
+                                    table.row(
+                                            each.name(),
+                                            each.initialHealthy(),
+                                            each.lowestHealthy(),
+                                            each.finalHealthy(),
+                                            spanOrNever(each.secondsWithoutHealthy()),
+                                            spanOrNever(each.secondsWithDeadTargets())));
+            add(table);
+        }
+    }
+
+    private void addLoads() {
+        if (!report.loads().isEmpty()) {
+            var table = new Table("CLUSTER", "SERVICE", "PEAK CPU DEMAND", "OVERLOADED");
+            report.loads()
+                    .forEach(
+                            each ->
+                                    table.row(
+                                            each.cluster(),
+                                            each.service(),
+                                            each.peakPercent() + " %",
+                                            spanOrNever(each.overloadedSeconds())));
+            add(table);
+        }
+    }
+
+    private static String spanOrNever(long seconds) {
+        return seconds == 0 ? "never" : span(seconds);
+    }
+
+    private void add(Table table) {
+        line("");
+        text.append(table);
     }
 
     private void addServices() {
@@ -68,15 +130,17 @@ final class ForecastText {
                                     each.lost(),
                                     each.started(),
                                     whole(each)));
-            line("");
-            text.append(table);
+            add(table);
         }
         for (ServiceReport each : affected) {
             each.why().forEach(why -> line("%s: %s".formatted(each.service(), why)));
         }
         int others = report.services().size() - affected.size();
         if (others > 0) {
-            line("%d services are not affected.".formatted(others));
+            line(
+                    others == 1
+                            ? "1 service is not affected."
+                            : "%d services are not affected.".formatted(others));
         }
     }
 
@@ -93,7 +157,7 @@ final class ForecastText {
             return;
         }
         line("");
-        line("Lost, and started again by nobody:");
+        line("Standalone tasks that were lost and are not restarted:");
         var table = new Table("CLUSTER", "TASK", "GROUP", "DEFINITION");
         for (LostTask task : report.tasks()) {
             table.row(task.cluster(), task.task(), task.group(), task.taskDefinition());

@@ -130,7 +130,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 .orElseThrow(
                         () ->
                                 new Failure(
-                                        "There is no scenario %s. These are there: %s."
+                                        "Unknown scenario %s. Use one of: %s."
                                                 .formatted(scenario, names())));
     }
 
@@ -143,7 +143,7 @@ public final class SimulateCommand implements Callable<Integer> {
     private static int traced(Plan plan) {
         Outcome outcome = new Simulation(plan, System.out::println).run();
         System.out.println(
-                "%d events, %d commands; the same run always ends with %s"
+                "%d events, %d commands; trace checksum %s"
                         .formatted(outcome.events(), outcome.commands(), outcome.print()));
         return outcome.isGood() ? 0 : 1;
     }
@@ -176,7 +176,7 @@ public final class SimulateCommand implements Callable<Integer> {
             return;
         }
         System.out.println(
-                "seed %d goes wrong after %d s: %s"
+                "seed %d failed after %d s: %s"
                         .formatted(
                                 found.plan().seed(),
                                 outcome.simulated().toSeconds(),
@@ -194,8 +194,7 @@ public final class SimulateCommand implements Callable<Integer> {
         System.out.println(
                 String.format(
                         Locale.ROOT,
-                        "%d of %d runs are good; %.1f hours simulated in %.0f s, %.0f times as fast as"
-                                + " time, %,.0f events/s",
+                        "%d of %d runs passed; %.1f hours simulated in %.0f s, %.0f times real time, %,.0f events/s",
                         good,
                         total,
                         simulatedSeconds / 3_600,
@@ -205,7 +204,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private static int explain(Found found) {
-        System.out.println("Looking for a smaller run than seed %d".formatted(found.plan().seed()));
+        System.out.println("Minimizing seed %d".formatted(found.plan().seed()));
         Found least =
                 new Shrinker(line -> System.out.println("  " + line)).shrink(found, SHRINKING_RUNS);
         System.out.println();

@@ -11,29 +11,42 @@ final class Account {
     private boolean whole;
     private long brokenByNanos = NEVER;
     private long wholeNanos;
+    private int desired = Integer.MAX_VALUE;
+    private long scaleOutNanos = NEVER;
+    private long longestScaleOutNanos = NEVER;
 
     /** The first incident is about to happen. */
     void begin(long nowNanos) {
         lowest = running;
         lost = 0;
         started = 0;
+        scaleOutNanos = NEVER;
+        longestScaleOutNanos = NEVER;
         brokenByNanos = whole ? NEVER : nowNanos;
     }
 
     /**
      * What is seen of it now.
      *
+     * @param scaledTo the desired count if autoscaling sets it, else 0
      * @param incidentNanos when the latest incident happened; negative before the first
      */
-    void see(int nowRunning, boolean nowWhole, long nowNanos, long incidentNanos) {
+    void see(int nowRunning, boolean nowWhole, int scaledTo, long nowNanos, long incidentNanos) {
         running = nowRunning;
         lowest = Math.min(lowest, nowRunning);
-        if (whole && !nowWhole && incidentNanos >= 0) {
+        if (whole && !nowWhole && scaledTo > desired) {
+            // A scale-out is timed from its own start, as it may be unrelated to any incident.
+            scaleOutNanos = nowNanos;
+        } else if (whole && !nowWhole && incidentNanos >= 0) {
             brokenByNanos = Math.max(brokenByNanos, incidentNanos);
+        } else if (!whole && nowWhole && scaleOutNanos != NEVER) {
+            longestScaleOutNanos = Math.max(longestScaleOutNanos, nowNanos - scaleOutNanos);
+            scaleOutNanos = NEVER;
         } else if (!whole && nowWhole) {
             wholeNanos = nowNanos;
         }
         whole = nowWhole;
+        desired = scaledTo;
     }
 
     void lose() {
@@ -66,6 +79,7 @@ final class Account {
 
     /** How long after an incident it was whole again; negative if it always was, or is not. */
     long incompleteNanos() {
-        return whole && brokenByNanos != NEVER ? wholeNanos - brokenByNanos : NEVER;
+        long afterIncident = brokenByNanos == NEVER ? NEVER : wholeNanos - brokenByNanos;
+        return whole ? Math.max(afterIncident, longestScaleOutNanos) : NEVER;
     }
 }

@@ -2,7 +2,7 @@ package io.gantry.simulator.forecast;
 
 /** A question that has no answer; the message says what to ask instead. */
 public final class BadQuestion extends RuntimeException {
-    BadQuestion(String message) {
+    public BadQuestion(String message) {
         super(message);
     }
 

@@ -1,6 +1,8 @@
 package io.gantry.simulator.forecast;
 
 import io.gantry.common.model.Resources;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.applicationautoscaling.core.ScalingState;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -19,12 +21,16 @@ final class Findings {
     private static final long SECOND_NANOS = 1_000_000_000;
 
     private final Watch watch;
+    private final Environment environment;
+    private final Activities activities;
     private final List<Event> events = new ArrayList<>();
     private final List<LostTask> tasks = new ArrayList<>();
 
     private record Event(long atSeconds, Incident incident, Outcome outcome) {}
 
-    Findings(Watch watch) {
+    Findings(Watch watch, Environment environment, Activities activities) {
+        this.environment = environment;
+        this.activities = activities;
         this.watch = watch;
     }
 
@@ -46,7 +52,12 @@ final class Findings {
         }
     }
 
-    Report report(long seconds) {
+    /**
+     * Builds the report.
+     *
+     * @param planned all incidents, also those that did not happen in time
+     */
+    Report report(long seconds, List<Incident> planned) {
         ClusterState state = watch.state();
         List<Happened> incidents = events.stream().map(each -> happened(state, each)).toList();
         List<ServiceReport> services =
@@ -57,8 +68,49 @@ final class Findings {
                         .toList();
         boolean whole =
                 incidents.stream().allMatch(Happened::good)
-                        && services.stream().allMatch(ServiceReport::whole);
-        return new Report(whole, seconds, incidents, services, tasks, rooms(state));
+                        && services.stream().allMatch(ServiceReport::whole)
+                        && environment.balancers.down().isEmpty();
+        return new Report(
+                whole,
+                seconds,
+                incidents,
+                services,
+                tasks,
+                rooms(state),
+                environment.balancers.report(),
+                environment.loads.report(),
+                activities.all(),
+                warnings(state.state(), seconds, planned));
+    }
+
+    private List<String> warnings(State state, long seconds, List<Incident> planned) {
+        var warnings = new ArrayList<String>();
+        for (String balancer : environment.balancers.down()) {
+            warnings.add(
+                    "The load balancer %s is down: no remaining container instance hosts it."
+                            .formatted(balancer));
+        }
+        ScalingState.TARGETS
+                .list(state, "")
+                .filter(
+                        row ->
+                                !ScalingState.ofTarget(state, ScalingState.POLICIES, row.id())
+                                        .isEmpty())
+                .map(row -> row.model().service())
+                .filter(service -> !environment.loads.isStated(service))
+                .forEach(
+                        service ->
+                                warnings.add(
+                                        "The scaling policies of %s get no CPU or request metrics; state its load with --load."
+                                                .formatted(service)));
+        planned.stream()
+                .filter(incident -> incident.at().toSeconds() >= seconds)
+                .forEach(
+                        incident ->
+                                warnings.add(
+                                        "Not simulated, as it is after the end of --minutes: %s."
+                                                .formatted(incident.text())));
+        return warnings;
     }
 
     private static Happened happened(ClusterState state, Event event) {

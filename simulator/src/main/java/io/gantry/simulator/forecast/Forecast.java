@@ -1,5 +1,9 @@
 package io.gantry.simulator.forecast;
 
+import io.gantry.common.table.SortedTable;
+import io.gantry.control.services.applicationautoscaling.core.ScalingState;
+import io.gantry.control.services.autoscaling.core.AutoScalingState;
+import io.gantry.control.services.cloudwatch.core.MetricSegments;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -9,7 +13,6 @@ import io.gantry.simulator.load.Client;
 import io.gantry.simulator.log.LogNode;
 import io.gantry.simulator.node.Beginning;
 import io.gantry.simulator.node.ControlNode;
-import io.gantry.simulator.node.TargetChecks;
 import io.gantry.simulator.node.WorkerMachine;
 import io.gantry.simulator.node.World;
 import io.gantry.simulator.time.Agenda;
@@ -42,6 +45,8 @@ public final class Forecast {
     private final Story story;
     private final Operator operator;
     private final Findings findings;
+    private final Environment environment;
+    private final Activities activities;
 
     /**
      * A forecast that has not begun.
@@ -56,29 +61,40 @@ public final class Forecast {
                     "No container instance was connected when the snapshot was saved, so nothing could run.");
         }
         question.incidents().forEach(incident -> incident.check(from));
-        this.from = from;
+        this.from = withoutStoredMetrics(from);
         this.question = question;
         this.diary = diary;
         random = new SplittableRandom(question.seed());
-        watch = new Watch(from, this::tell);
+        var agenda = new Agenda(from.nowMillis());
+        watch = new Watch(this.from, agenda, this::tell);
         world =
                 new World(
                         random.split(),
                         question.nodes(),
                         LOG,
                         watch,
-                        new Agenda(from.nowMillis()),
+                        agenda,
                         new Beginning(
-                                from,
+                                this.from,
                                 question.programs()::image,
-                                Hooks.of(from, question.incidents())));
+                                Hooks.of(from, question.incidents()),
+                                false));
         story = new Story(world, this::note);
         operator = new Operator(new Client(world, "operator", random.split()), watch::state);
-        findings = new Findings(watch);
+        environment = new Environment(world, watch, question.assumptions());
+        activities = new Activities(() -> agenda.nowNanos() / SECOND_NANOS);
+        findings = new Findings(watch, environment, activities);
+    }
+
+    /** A snapshot lists metric segments but lacks their content, so reading them would fail. */
+    private static ClusterState withoutStoredMetrics(ClusterState state) {
+        return ClusterState.of(state.state().with(MetricSegments.SEGMENTS, SortedTable.empty()));
     }
 
     private void tell(Step step) {
         story.applied(step);
+        activities.applied(step);
+        environment.provider.applied(step);
     }
 
     private void note(String line) {
@@ -91,7 +107,7 @@ public final class Forecast {
         begin();
         Agenda agenda = world.agenda();
         long end = question.length().toNanos();
-        long last = 0;
+        long last = canAutoscale() ? end : 0;
         for (Incident incident : question.incidents()) {
             last = Math.max(last, incident.at().toNanos());
             agenda.at(incident.at().toNanos(), () -> happen(incident));
@@ -103,14 +119,25 @@ public final class Forecast {
                 watch.checkSound();
             }
             watch.look(look);
+            environment.tick();
         } while (look < end && (look < last + QUIET.toNanos() || !watch.isQuiet(look, QUIET)));
-        return findings.report(look / SECOND_NANOS);
+        return findings.report(look / SECOND_NANOS, question.incidents());
+    }
+
+    /** Autoscaling can act long after the last change, so such a forecast never ends early. */
+    private boolean canAutoscale() {
+        long endMillis = from.nowMillis() + question.length().toMillis();
+        return AutoScalingState.hasGroups(from.state())
+                || question.incidents().stream().anyMatch(Incident.LoadChange.class::isInstance)
+                || ScalingState.ACTIONS
+                        .list(from.state(), "")
+                        .anyMatch(action -> action.model().dueMillis() < endMillis);
     }
 
     /** Only machines that were connected are there; the others stay away. */
     private void begin() {
         world.nodes().forEach(ControlNode::start);
-        TargetChecks.start(world);
+        environment.provider.start();
         var inheritance = new Inheritance(from);
         from.workers()
                 .values()
@@ -124,11 +151,17 @@ public final class Forecast {
 
     private void happen(Incident incident) {
         long now = world.agenda().nowNanos();
-        watch.incident(now);
+        if (now > 0 || !(incident instanceof Incident.LoadChange)) {
+            watch.incident(now);
+        }
         note(incident.text());
         long second = now / SECOND_NANOS;
         switch (incident) {
             case Incident.Loss loss -> findings.add(second, loss, lose(loss.machines()));
+            case Incident.LoadChange change -> {
+                environment.loads.set(change.load());
+                findings.add(second, change, new Outcome());
+            }
             case Incident.Drain drain ->
                     findings.add(second, drain, operator.drain(drain.machines().in(watch.state())));
             case Incident.Deployment deployment ->
@@ -138,14 +171,15 @@ public final class Forecast {
     }
 
     private Outcome lose(Machines machines) {
+        environment.provider.fail(machines);
         int lost = 0;
         int tasks = 0;
         for (Worker worker : machines.in(watch.state())) {
-            WorkerMachine machine = world.worker(worker.id().toString());
-            if (machine != null && machine.runs()) {
+            WorkerMachine machine = world.instance(worker.id());
+            if (machine != null) {
                 List<Task> there = watch.state().aliveOn(worker.id()).filter(Task::wanted).toList();
                 there.forEach(findings::lost);
-                machine.losePower();
+                world.remove(machine);
                 lost++;
                 tasks += there.size();
             }

@@ -43,6 +43,20 @@ public sealed interface Incident {
         }
     }
 
+    /** The load of a service changes. At time zero it states the load in the snapshot. */
+    record LoadChange(Duration at, Load load) implements Incident {
+
+        @Override
+        public String text() {
+            return load.text();
+        }
+
+        @Override
+        public void check(ClusterState state) {
+            var _ = load.resolve(state);
+        }
+    }
+
     /** Somebody deploys. */
     record Deployment(Duration at, Change change) implements Incident {
 

@@ -46,7 +46,7 @@ final class Inheritance {
         this.state = state;
     }
 
-    WorkerMachine machine(World world, Worker worker) {
+    static WorkerMachine.Kind kind(Worker worker) {
         var attributes = new TreeMap<String, String>();
         var capabilities = new ArrayList<String>();
         worker.attributes()
@@ -58,16 +58,17 @@ final class Inheritance {
                                 attributes.put(name, value);
                             }
                         });
-        WorkerMachine machine =
-                world.add(
-                        worker.id().toString(),
-                        new WorkerMachine.Kind(
-                                worker.cluster(),
-                                worker.total(),
-                                attributes,
-                                capabilities,
-                                new HashSet<>(worker.reservedPorts()),
-                                worker.gpus()));
+        return new WorkerMachine.Kind(
+                worker.cluster(),
+                worker.total(),
+                attributes,
+                capabilities,
+                new HashSet<>(worker.reservedPorts()),
+                worker.gpus());
+    }
+
+    WorkerMachine machine(World world, Worker worker) {
+        WorkerMachine machine = world.add(worker.id().toString(), kind(worker));
         machine.inherit(
                 arn(worker),
                 state.aliveOn(worker.id())

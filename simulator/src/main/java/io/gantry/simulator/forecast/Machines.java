@@ -17,7 +17,7 @@ public record Machines(@Nullable String attribute, String value) {
     static final String ZONE = "ecs.availability-zone";
 
     /** By what name people know a worker of ours. */
-    private static final String NAME = "gantry.worker-name";
+    static final String NAME = "gantry.worker-name";
 
     private static final String ATTRIBUTE = "attribute:";
 
@@ -42,7 +42,7 @@ public record Machines(@Nullable String attribute, String value) {
             }
         }
         throw new BadQuestion(
-                "'%s' names no machines. Say zone=NAME, instance=ID or attribute:NAME=VALUE."
+                "'%s' selects no container instances. Use zone=NAME, instance=ID or attribute:NAME=VALUE."
                         .formatted(text));
     }
 
@@ -54,6 +54,11 @@ public record Machines(@Nullable String attribute, String value) {
         return worker.id().toString().equals(value.substring(value.lastIndexOf('/') + 1))
                 || value.equals(worker.attributes().get(NAME))
                 || value.equals(worker.instanceId());
+    }
+
+    /** Whether these are all instances of a zone. */
+    boolean isZone(String zone) {
+        return ZONE.equals(attribute) && (value.equals(zone) || isShortFor(zone));
     }
 
     /** People call the zone us-east-1b just b. */

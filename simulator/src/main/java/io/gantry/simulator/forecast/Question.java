@@ -1,5 +1,6 @@
 package io.gantry.simulator.forecast;
 
+import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.simulator.node.Image;
 import java.time.Duration;
 import java.util.List;
@@ -15,9 +16,32 @@ import org.jspecify.annotations.Nullable;
  * @param incidents what happens, in any order
  */
 public record Question(
-        long seed, int nodes, Duration length, Programs programs, List<Incident> incidents) {
+        long seed,
+        int nodes,
+        Duration length,
+        Programs programs,
+        Assumptions assumptions,
+        List<Incident> incidents) {
     public Question {
         incidents = List.copyOf(incidents);
+    }
+
+    /**
+     * What load balancers and autoscaling depend on, and a snapshot does not contain.
+     *
+     * @param ready from a container's start until it passes a load balancer's health check
+     * @param boot from an instance's launch until its worker starts
+     * @param scalingTiming the installation's setting {@code scaling-timing}
+     */
+    public record Assumptions(Duration ready, Duration boot, Timing scalingTiming) {
+        public static final Assumptions DEFAULT =
+                new Assumptions(Duration.ZERO, Duration.ofMinutes(1), Timing.FAST);
+
+        public Assumptions {
+            if (ready.isNegative() || boot.isNegative()) {
+                throw new BadQuestion("A duration must not be negative.");
+            }
+        }
     }
 
     /**
@@ -34,7 +58,7 @@ public record Question(
         public Programs {
             missing = Set.copyOf(missing);
             if (pull.isNegative() || start.isNegative() || healthy.isNegative()) {
-                throw new BadQuestion("Nothing takes less than no time.");
+                throw new BadQuestion("A duration must not be negative.");
             }
         }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Why a service does not have what it wants, in sentences. */
 final class Reasons {
@@ -28,9 +29,15 @@ final class Reasons {
         int missing = service.desiredCount() - running;
         if (!missed.isEmpty()) {
             reasons.add(
-                    "%d of its tasks are on container instances that are away, and have not been given up"
+                    "%d of its tasks are on disconnected container instances and have not been replaced"
                             .formatted(missed.size()));
         }
+        state.aliveOf(service.key())
+                .filter(Task::wanted)
+                .flatMap(task -> Stream.ofNullable(task.targets()))
+                .filter(targets -> targets.groupArn() != null)
+                .findFirst()
+                .ifPresent(targets -> reasons.add("a target " + targets.describe()));
         service.events().stream()
                 .map(Service.Event::message)
                 .filter(message -> COMPLAINTS.stream().anyMatch(message::contains))

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param services those that are active, or were in the beginning
  * @param tasks without service that were lost with their machines; nobody starts them again
  * @param rooms that are left in the end
+ * @param targetGroups those that a listener forwards to
+ * @param loads of the services whose CPU load was stated
+ * @param activities in the order in which they happened
+ * @param warnings about load balancers that are down, and about what was not simulated
  */
 public record Report(
         boolean whole,
@@ -20,13 +24,49 @@ public record Report(
         List<Happened> incidents,
         List<ServiceReport> services,
         List<LostTask> tasks,
-        List<Room> rooms) {
+        List<Room> rooms,
+        List<TargetGroupReport> targetGroups,
+        List<LoadReport> loads,
+        List<Activity> activities,
+        List<String> warnings) {
     public Report {
         incidents = List.copyOf(incidents);
         services = List.copyOf(services);
         tasks = List.copyOf(tasks);
         rooms = List.copyOf(rooms);
+        targetGroups = List.copyOf(targetGroups);
+        loads = List.copyOf(loads);
+        activities = List.copyOf(activities);
+        warnings = List.copyOf(warnings);
     }
+
+    /**
+     * The targets of a group. One counts as healthy while it answers and a running balancer node
+     * sends it requests.
+     *
+     * @param secondsWithDeadTargets how long the balancer considered a target healthy that did not
+     *     answer
+     */
+    public record TargetGroupReport(
+            String name,
+            String arn,
+            int initialHealthy,
+            int lowestHealthy,
+            int finalHealthy,
+            long secondsWithoutHealthy,
+            long secondsWithDeadTargets) {}
+
+    /**
+     * The CPU load of a service.
+     *
+     * @param peakPercent the highest demand on a serving task; it can exceed 100
+     * @param overloadedSeconds how long the demand exceeded what the serving tasks had
+     */
+    public record LoadReport(
+            String cluster, String service, long peakPercent, long overloadedSeconds) {}
+
+    /** A scaling activity, a change of an alarm, or the end of a drain. */
+    public record Activity(long atSeconds, String subject, String what) {}
 
     /**
      * An incident and what came of it.

@@ -3,16 +3,20 @@ package io.gantry.simulator.forecast;
 import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.raft.ReplicatedState.Applied;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.applicationautoscaling.core.ScalingState;
+import io.gantry.control.services.applicationautoscaling.core.TargetRow;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
-import io.gantry.control.services.elb.core.TargetRow;
+import io.gantry.control.services.ecs.core.state.TaskTargets;
+import io.gantry.control.services.elb.core.TargetRow.Health;
 import io.gantry.control.services.elb.core.Targets;
 import io.gantry.simulator.check.Step;
 import io.gantry.simulator.node.World;
+import io.gantry.simulator.time.Agenda;
 import io.gantry.worker.core.ContainerKey;
 import java.time.Duration;
 import java.util.HashMap;
@@ -29,6 +33,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Watch implements World.Observer {
     private final Consumer<Step> steps;
+    private final Agenda agenda;
+
+    /** By task id, when its latest container started; not for those of the snapshot. */
+    private final Map<String, Long> startedNanos = new HashMap<>();
+
     private final Map<String, Integer> containers = new HashMap<>();
     private final Map<ServiceKey, Account> accounts = new TreeMap<>();
     private final TreeSet<ServiceKey> touched = new TreeSet<>();
@@ -43,7 +52,8 @@ final class Watch implements World.Observer {
      *
      * @param steps is told of every command that is applied
      */
-    Watch(ClusterState first, Consumer<Step> steps) {
+    Watch(ClusterState first, Agenda agenda, Consumer<Step> steps) {
+        this.agenda = agenda;
         this.state = first;
         this.seen = first;
         this.steps = steps;
@@ -76,13 +86,16 @@ final class Watch implements World.Observer {
     /** Whatever was thrown that nothing should throw. */
     void checkSound() {
         if (bug != null) {
-            throw new IllegalStateException("the simulation itself went wrong", bug);
+            throw new IllegalStateException("the simulation failed", bug);
         }
     }
 
     @Override
     public void container(String worker, ContainerKey container, boolean runs) {
         containers.merge(container.taskId(), runs ? 1 : -1, Integer::sum);
+        if (runs && agenda.nowNanos() > 0) {
+            startedNanos.put(container.taskId(), agenda.nowNanos());
+        }
         touch(state.tasks().get(TaskId.parse(container.taskId())));
     }
 
@@ -93,7 +106,19 @@ final class Watch implements World.Observer {
         }
     }
 
-    private boolean runs(Task task) {
+    /** Whether a task's containers are running, and have been for a given time. */
+    boolean hasRunFor(Task task, Duration time) {
+        Long started = startedNanos.get(task.id().toString());
+        return containers.getOrDefault(task.id().toString(), 0) > 0
+                && (started == null || agenda.nowNanos() - started >= time.toNanos());
+    }
+
+    /** Also true for a task without targets. */
+    static boolean hasHealthyTargets(Task task) {
+        return task.targets() == null || task.hasTargets(TaskTargets.State.HEALTHY);
+    }
+
+    boolean runs(Task task) {
         return task.last() == Status.RUNNING
                 && task.wanted()
                 && containers.getOrDefault(task.id().toString(), 0) > 0;
@@ -138,8 +163,15 @@ final class Watch implements World.Observer {
         for (ServiceKey key : touched) {
             Service service = state.services().get(key);
             if (service != null) {
-                int running = running(service);
-                account(key).see(running, isWhole(service, running), nowNanos, incidentNanos);
+                boolean scalable =
+                        ScalingState.TARGETS.find(state.state(), TargetRow.PREFIX + key) != null;
+                account(key)
+                        .see(
+                                running(service),
+                                isWhole(service, serving(service)),
+                                scalable ? service.desiredCount() : 0,
+                                nowNanos,
+                                incidentNanos);
             }
         }
         touched.clear();
@@ -156,7 +188,16 @@ final class Watch implements World.Observer {
         return Math.toIntExact(state.aliveOf(service.key()).filter(this::runs).count());
     }
 
-    private static boolean isWhole(Service service, int running) {
+    /** How many of its tasks run and have healthy targets. */
+    int serving(Service service) {
+        return Math.toIntExact(
+                state.aliveOf(service.key())
+                        .filter(this::runs)
+                        .filter(Watch::hasHealthyTargets)
+                        .count());
+    }
+
+    private static boolean isWhole(Service service, int serving) {
         if (!service.active() || service.deployments().isEmpty()) {
             return true;
         }
@@ -165,7 +206,7 @@ final class Watch implements World.Observer {
                         ? service.steady()
                         : service.deployments().size() == 1
                                 && service.primary().rollout() == Rollout.COMPLETED;
-        return through && running >= service.desiredCount();
+        return through && serving >= service.desiredCount();
     }
 
     /** Whether all services have what they want, and no task has changed for a while. */
@@ -174,7 +215,7 @@ final class Watch implements World.Observer {
                 && state.state()
                         .get(Targets.TABLE)
                         .values()
-                        .noneMatch(target -> target.health() == TargetRow.Health.DRAINING)
+                        .noneMatch(target -> target.health() == Health.DRAINING)
                 && accounts.values().stream().allMatch(Account::isWhole);
     }
 

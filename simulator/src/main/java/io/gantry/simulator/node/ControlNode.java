@@ -1,10 +1,12 @@
 package io.gantry.simulator.node;
 
 import io.gantry.common.model.IdSource;
+import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
+import io.gantry.common.wire.Identity;
 import io.gantry.control.Modules;
 import io.gantry.control.NodeLogic;
 import io.gantry.control.NodeLogic.Choices;
@@ -14,18 +16,23 @@ import io.gantry.control.kernel.live.LiveStore;
 import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import io.gantry.simulator.log.Group;
 import io.gantry.simulator.log.LogDisk;
 import io.gantry.simulator.log.LogNode;
 import io.gantry.simulator.time.Host;
 import io.gantry.simulator.time.Program;
+import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 
 /**
  * A machine with a control-plane node on it, over all lives of the node. Whatever the node does is
@@ -52,7 +59,11 @@ public final class ControlNode {
      * @param program what can be killed or paused of it
      */
     private record Life(
-            Program program, LogNode log, NodeLogic logic, Dispatcher dispatcher, LiveStore live) {}
+            Program program,
+            LogNode log,
+            NodeLogic logic,
+            Dispatcher dispatcher,
+            NodeContext context) {}
 
     public ControlNode(World world, String id, LogNode.Limits limits, SplittableRandom random) {
         this.world = world;
@@ -87,6 +98,10 @@ public final class ControlNode {
         return life == null ? null : life.program();
     }
 
+    @Nullable NodeContext context() {
+        return life == null ? null : life.context();
+    }
+
     EcsModule logic() {
         return running().logic().ecs();
     }
@@ -116,20 +131,23 @@ public final class ControlNode {
         SplittableRandom own = random.split();
         var loops = new NodeContext.Loops(program.loop(), program.loop(), program.loop());
         var ids = new IdSource(host.clock(), own);
+        // Its calls stay unbound, so no webhook or operation is called on a user's behalf.
+        var context =
+                new NodeContext(
+                        id(),
+                        log,
+                        log,
+                        live,
+                        host.clock(),
+                        ids,
+                        own,
+                        loops,
+                        world.strands(),
+                        world.storage(),
+                        Keyring.inMemory());
         NodeLogic logic =
                 NodeLogic.start(
-                        new NodeContext(
-                                id(),
-                                log,
-                                log,
-                                live,
-                                host.clock(),
-                                ids,
-                                own,
-                                loops,
-                                world.strands(),
-                                world.storage(),
-                                Keyring.inMemory()),
+                        context,
                         log.clock(),
                         () -> CompletableFuture.completedFuture(Release.OWN.level()),
                         new Choices(
@@ -138,12 +156,22 @@ public final class ControlNode {
                                 new EcsModule.Settings(
                                         new Addresses(id()),
                                         world.hooks(),
-                                        world.beginning().hooks())));
-        var dispatcher =
-                new Dispatcher(
-                        Authentication.none(), Modules.apis(logic.modules()), (_, _, _, _) -> {});
-        life = new Life(program, log, logic, dispatcher, live);
+                                        world.beginning().hooks(),
+                                        false,
+                                        world.provider()),
+                                DocumentFetcher.OFFLINE,
+                                NodeTls.off(),
+                                null,
+                                world.scalingTiming()));
+        // Simulated clients and workers call only ECS; building all APIs would take a tenth of a
+        // run.
+        Dispatcher dispatcher = dispatcher(logic.ecs().apis());
+        life = new Life(program, log, logic, dispatcher, context);
         log.start();
+    }
+
+    private static Dispatcher dispatcher(List<Api> apis) {
+        return new Dispatcher(Authentication.none(), apis, (_, _, _, _) -> {});
     }
 
     private record Addresses(String id) implements Endpoints {
@@ -188,6 +216,18 @@ public final class ControlNode {
                 current.program().resume();
             }
         }
+    }
+
+    /** Calls an operation of any service on this node, without the network. */
+    public CompletableFuture<SdkPojo> call(SdkPojo request) {
+        Life current = running();
+        return CompletableFuture.supplyAsync(
+                () ->
+                        dispatcher(Modules.apis(current.logic().modules()))
+                                .call(Identity.ANONYMOUS, request, Map.of()),
+                body ->
+                        current.program()
+                                .act(() -> world.strands().begin(current.program(), body)));
     }
 
     /** Takes a request that has arrived here; the answer may never come. */

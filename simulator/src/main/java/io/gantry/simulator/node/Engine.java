@@ -49,6 +49,7 @@ final class Engine implements ContainerRuntime {
     private final Map<String, Container> containers = new TreeMap<>();
     private final Set<String> pulled = new HashSet<>();
     private final Function<@Nullable String, Image> images;
+    private final boolean reportsUsage;
     private final Set<Order> waiting = new HashSet<>();
     private Consumer<AgentEvent> events = _ -> {};
     private int ports = FIRST_PORT;
@@ -86,7 +87,9 @@ final class Engine implements ContainerRuntime {
             Host host,
             SplittableRandom random,
             Function<@Nullable String, Image> images,
+            boolean reportsUsage,
             RunsListener listener) {
+        this.reportsUsage = reportsUsage;
         this.images = images;
         this.agenda = agenda;
         this.host = host;
@@ -389,7 +392,7 @@ final class Engine implements ContainerRuntime {
         var usage = new HashMap<ContainerKey, ContainerUsage>();
         long now = agenda.nowNanos();
         for (Container each : containers.values()) {
-            if (each.running) {
+            if (each.running && reportsUsage) {
                 usage.put(each.key, new ContainerUsage(now / 10, 1 << 24, 0, 0, 0, 0));
             }
         }

@@ -93,6 +93,7 @@ public final class WorkerMachine {
                         host,
                         random.split(),
                         world.beginning().images(),
+                        world.beginning().reportsUsage(),
                         (container, runs) -> observer.container(host.name(), container, runs));
         lease = new Lease(world.agenda(), engine::kill);
         journal = new MemoryJournal("agent-" + host.name(), kind.cluster());

@@ -1,6 +1,9 @@
 package io.gantry.simulator.node;
 
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
+import io.gantry.control.services.autoscaling.controller.MachineProvider;
 import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.ecs.controller.Webhooks;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -34,6 +37,8 @@ public final class World {
     private final Map<String, ControlNode> nodes = new TreeMap<>();
     private final Map<String, WorkerMachine> workers = new TreeMap<>();
     private int machines;
+    private MachineProvider provider = MachineProvider.NONE;
+    private Timing scalingTiming = Timing.FAST;
 
     /** Sees what happens. It must change nothing. */
     public interface Observer extends LogNode.Onlooker {
@@ -62,7 +67,7 @@ public final class World {
                 limits,
                 observer,
                 new Agenda(),
-                new Beginning(ClusterState.EMPTY, Image::of, new HookTargets(Map.of())));
+                new Beginning(ClusterState.EMPTY, Image::of, new HookTargets(Map.of()), true));
     }
 
     /** The same for an installation that has something to begin with. */
@@ -87,6 +92,41 @@ public final class World {
         }
         this.group = new Group(agenda, network, ids);
         ids.forEach(id -> nodes.put(id, new ControlNode(this, id, limits, random.split())));
+    }
+
+    /** Sets the autoscaling settings of the nodes that start from now on. */
+    public void configure(MachineProvider machineProvider, Timing timing) {
+        provider = machineProvider;
+        scalingTiming = timing;
+    }
+
+    MachineProvider provider() {
+        return provider;
+    }
+
+    Timing scalingTiming() {
+        return scalingTiming;
+    }
+
+    /** The context of a node that leads; null if none does. */
+    public @Nullable NodeContext leader() {
+        return nodes.values().stream()
+                .map(ControlNode::context)
+                .filter(node -> node != null && node.replica().role().leading())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The machine that is registered as a container instance; null if there is none. */
+    public @Nullable WorkerMachine instance(WorkerId id) {
+        WorkerMachine named = workers.get(id.toString());
+        String suffix = "/" + id;
+        return named != null
+                ? named
+                : workers.values().stream()
+                        .filter(each -> String.valueOf(each.arn()).endsWith(suffix))
+                        .findFirst()
+                        .orElse(null);
     }
 
     public Agenda agenda() {

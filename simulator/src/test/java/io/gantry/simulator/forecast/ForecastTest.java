@@ -66,7 +66,14 @@ class ForecastTest {
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(30),
                         missing);
-        var question = new Question(1, 1, Duration.ofMinutes(30), programs, List.of(incidents));
+        var question =
+                new Question(
+                        1,
+                        1,
+                        Duration.ofMinutes(30),
+                        programs,
+                        Question.Assumptions.DEFAULT,
+                        List.of(incidents));
         return new Forecast(state, question, line -> {}).run();
     }
 
@@ -190,7 +197,14 @@ class ForecastTest {
     private static List<String> told(ClusterState state) {
         var lines = new ArrayList<String>();
         var programs = new Programs(MINUTE, MINUTE, MINUTE, Set.of());
-        var question = new Question(7, 3, Duration.ofMinutes(5), programs, List.of(loss("zone=c")));
+        var question =
+                new Question(
+                        7,
+                        3,
+                        Duration.ofMinutes(5),
+                        programs,
+                        Question.Assumptions.DEFAULT,
+                        List.of(loss("zone=c")));
         lines.add(new Forecast(state, question, lines::add).run().toString());
         return lines;
     }

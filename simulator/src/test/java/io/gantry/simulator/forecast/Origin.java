@@ -1,86 +1,102 @@
 package io.gantry.simulator.forecast;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.gantry.common.model.Resources;
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.traffic.BalancerNode;
 import io.gantry.control.kernel.raft.Backup;
-import io.gantry.control.kernel.raft.ReplicatedState.Applied;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
-import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.simulator.load.Client;
-import io.gantry.simulator.load.Client.Result;
 import io.gantry.simulator.log.LogNode;
+import io.gantry.simulator.node.Beginning;
 import io.gantry.simulator.node.ControlNode;
+import io.gantry.simulator.node.Image;
 import io.gantry.simulator.node.WorkerMachine;
 import io.gantry.simulator.node.World;
-import io.gantry.worker.core.ContainerKey;
+import io.gantry.simulator.time.Agenda;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import software.amazon.awssdk.core.SdkPojo;
 
-/** An installation that users have worked with, to make snapshots of. */
+/** A simulated installation that tests configure through the API and then take snapshots of. */
 final class Origin {
+    private static final long SECOND_NANOS = 1_000_000_000;
+
+    private final Agenda agenda = new Agenda();
+    private final Watch watch = new Watch(ClusterState.EMPTY, agenda, _ -> {});
     private final World world =
-            new World(new SplittableRandom(1), 1, new LogNode.Limits(1_000, 100), new Nobody());
-    private final Client client = new Client(world, "user", new SplittableRandom(2));
+            new World(
+                    new SplittableRandom(1),
+                    1,
+                    new LogNode.Limits(1_000, 100),
+                    watch,
+                    agenda,
+                    new Beginning(ClusterState.EMPTY, Image::of, new HookTargets(Map.of()), true));
+    private final Environment environment =
+            new Environment(world, watch, Question.Assumptions.DEFAULT);
 
-    private static final class Nobody implements World.Observer {
-
-        @Override
-        public void bug(Throwable bug) {
-            throw new AssertionError(bug);
-        }
-
-        @Override
-        public void container(String worker, ContainerKey container, boolean runs) {}
-
-        @Override
-        public void applied(String node, List<Command> commands, Applied done) {}
-    }
-
-    /** Starts an installation with one machine in each of the zones. */
+    /** Starts an installation with one container instance in each of the zones. */
     static Origin with(Resources each, String... zones) {
         var origin = new Origin();
         origin.world.nodes().forEach(ControlNode::start);
         for (String zone : zones) {
-            origin.world
-                    .add(
-                            new WorkerMachine.Kind(
-                                    "default", each, Map.of(Machines.ZONE, zone, "rack", "r1")))
-                    .start();
+            Map<String, String> attributes =
+                    Map.of(
+                            Machines.ZONE,
+                            zone,
+                            "rack",
+                            "r1",
+                            VpcNetwork.MODE_ATTRIBUTE,
+                            "enforced",
+                            BalancerNode.RANGE_ATTRIBUTE,
+                            "127.77.0.0/24");
+            origin.world.add(new WorkerMachine.Kind("default", each, attributes)).start();
         }
-        origin.pass(Duration.ofSeconds(30));
-        return origin;
+        return origin.pass(Duration.ofSeconds(30));
     }
 
-    /** Lets time pass. */
     Origin pass(Duration time) {
-        long end = world.agenda().nowNanos() + time.toNanos();
-        while (world.agenda().next(end)) {
-            // The agenda says it all.
+        for (int second = 0; second < time.toSeconds(); second++) {
+            long end = agenda.nowNanos() + SECOND_NANOS;
+            while (agenda.next(end)) {
+                watch.checkSound();
+            }
+            environment.tick();
         }
         return this;
     }
 
-    /** Calls an operation that must succeed, and gives its consequences time. */
-    <T extends SdkPojo> Origin call(SdkPojo request, Class<T> response) {
-        var results = new java.util.ArrayList<Result<T>>();
-        client.call(request, response, results::add);
-        pass(Duration.ofMinutes(3));
-        assertThat(results).singleElement().isInstanceOf(Result.Done.class);
-        return this;
+    /** Calls an operation that must succeed. */
+    <T extends SdkPojo> T answer(SdkPojo request, Class<T> response) {
+        var result = world.nodes().iterator().next().call(request);
+        pass(Duration.ofSeconds(1));
+        return response.cast(result.getNow(null));
+    }
+
+    /** Calls an operation that must succeed, and waits for its effects. */
+    Origin call(SdkPojo request, Class<? extends SdkPojo> response) {
+        Objects.requireNonNull(answer(request, response));
+        return pass(Duration.ofMinutes(2));
+    }
+
+    void send(SdkPojo request) {
+        Objects.requireNonNull(answer(request, SdkPojo.class));
+    }
+
+    Instant now() {
+        return Instant.ofEpochMilli(agenda.nowMillis());
     }
 
     /** The state, by way of a file as operators save it. */
     ClusterState saved(Path directory) throws IOException {
-        Path file = directory.resolve("snapshot");
+        Path file = Files.createTempFile(directory, "snapshot", "");
         ClusterState state = ClusterState.of(world.group().running().getFirst().state());
         try (OutputStream out = Files.newOutputStream(file)) {
             SnapshotImage.beginningWith(state.state()).writeTo(out, state.nowMillis());

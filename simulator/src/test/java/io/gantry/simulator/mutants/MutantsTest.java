@@ -26,12 +26,15 @@ class MutantsTest {
 
     private static final String PAGE =
             """
-            # Mistakes that are noticed
+            # Mutation tests of the simulator
 
-            Each line is a mistake that was made in the code on purpose, and what the [simulator](simulation.md) made of it: which invariant noticed, in which seed, and after how much
-            simulated time in all. [mutants.txt](../simulator/src/test/resources/io/gantry/simulator/mutants/mutants.txt) has the code of each. This page is written by `MutantsTest`.
+            A mutant is a deliberate bug in Gantry's code. `MutantsTest` applies each one in memory and runs the [simulator](simulation.md) until an invariant
+            fails, which shows that the invariants can detect such bugs. [mutants.txt](../simulator/src/test/resources/io/gantry/simulator/mutants/mutants.txt) has the code changes.
 
-            | mistake | runs | noticed by | seed | minutes |
+            The table gives the scenario, the invariant that failed, the first seed that failed, and the simulated minutes of all seeds up to that failure.
+            `MutantsTest` generates this page; [Simulation](simulation.md#mutation-tests) has the command.
+
+            | mutant | scenario | detected by | seed | minutes |
             |---|---|---|---|---|
             """;
 

@@ -17,6 +17,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
@@ -99,16 +101,7 @@ public final class MachineSpecs {
         }
         UserData userData = UserData.parse(text(Objects.requireNonNullElse(data.userData(), "")));
         List<Machine> active = group.activeMachines();
-        String zone =
-                Collections.min(
-                        group.spec().availabilityZones(),
-                        Comparator.comparingLong(
-                                each ->
-                                        active.stream()
-                                                .filter(
-                                                        machine ->
-                                                                machine.spec().zone().equals(each))
-                                                .count()));
+        String zone = nextZone(group);
         var mixed = group.spec().mixedInstancesPolicy();
         boolean spot =
                 mixed == null
@@ -123,6 +116,30 @@ public final class MachineSpecs {
                         .build();
         return new MachineSpec(
                 template, type, size, zone, spot, userData.cluster(), userData.attributes());
+    }
+
+    /**
+     * The zone with the fewest machines. A zone that is down has none, so after a failed launch the
+     * zones with a machine in service come first.
+     */
+    private static String nextZone(StoredGroup group) {
+        List<Machine> active = group.activeMachines();
+        Set<String> working =
+                active.stream()
+                        .filter(machine -> machine.phase() == Machine.Phase.IN_SERVICE)
+                        .map(machine -> machine.spec().zone())
+                        .collect(Collectors.toSet());
+        return Collections.min(
+                group.spec().availabilityZones(),
+                Comparator.comparing(
+                                (String zone) -> group.failures() > 0 && !working.contains(zone))
+                        .thenComparingLong(
+                                zone ->
+                                        active.stream()
+                                                .filter(
+                                                        machine ->
+                                                                machine.spec().zone().equals(zone))
+                                                .count()));
     }
 
     private static boolean isNextSpot(InstancesDistribution distribution, List<Machine> active) {

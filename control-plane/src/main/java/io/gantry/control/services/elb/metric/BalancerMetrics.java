@@ -82,15 +82,23 @@ public final class BalancerMetrics {
         }
     }
 
-    private void recordGroup(TrafficCounts counts) {
-        String group = groupDimension(counts.target());
-        List<String> both = List.of(BALANCER, balancer, GROUP, group);
-        Map<Health, Long> targets = Targets.countByHealth(state, counts.target());
+    /** Records a group's healthy and unhealthy targets, and returns how many get requests. */
+    public double recordHosts(String groupArn) {
+        List<String> both = List.of(BALANCER, balancer, GROUP, groupDimension(groupArn));
+        Map<Health, Long> targets = Targets.countByHealth(state, groupArn);
         double healthy = targets.getOrDefault(Health.HEALTHY, 0L).doubleValue();
         double unhealthy = targets.getOrDefault(Health.UNHEALTHY, 0L).doubleValue();
         MetricRecorder hosts = recorder(List.of(both));
         hosts.count("HealthyHostCount", healthy);
         hosts.count("UnHealthyHostCount", unhealthy);
+        // Without a healthy target, the unhealthy ones get the requests.
+        return healthy > 0 ? healthy : unhealthy;
+    }
+
+    private void recordGroup(TrafficCounts counts) {
+        String group = groupDimension(counts.target());
+        List<String> both = List.of(BALANCER, balancer, GROUP, group);
+        double serving = recordHosts(counts.target());
 
         recorder(List.of(List.of(BALANCER, balancer)))
                 .nonZero("ProcessedBytes", counts, Counter.BYTES);
@@ -104,11 +112,8 @@ public final class BalancerMetrics {
         traffic.count("RequestCount", requests);
         traffic.responses(counts, StandardUnit.SECONDS);
         traffic.nonZero("TargetConnectionErrorCount", counts, Counter.TARGET_CONNECTION_ERRORS);
-        // Without a healthy target, the unhealthy ones get the requests.
         recorder(List.of(List.of(GROUP, group), both))
-                .count(
-                        "RequestCountPerTarget",
-                        requests / Math.max(1, healthy > 0 ? healthy : unhealthy));
+                .count("RequestCountPerTarget", requests / Math.max(1, serving));
     }
 
     private MetricRecorder recorder(List<List<String>> dimensions) {
