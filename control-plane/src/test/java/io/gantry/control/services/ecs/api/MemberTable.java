@@ -18,10 +18,11 @@ import software.amazon.awssdk.services.ecs.model.EcsResponse;
 final class MemberTable {
     private static final String HEAD =
             """
-            # What is done with each member of each request
+            # ECS API reference
 
-            Nothing that a request says is ignored without a word. This table is made by a test that sends each operation with and without
-            each member, and looks at what has come of it: see `MembersTest`. A member that is not listed is treated as the one around it.
+            This page lists how Gantry treats each member (request parameter) of each ECS operation. No member is silently ignored. "Acted on" means that it takes
+            effect, "shown" that it is stored and returned, and "refused" that the request fails with an error that names it. A nested member that is not listed is treated
+            like its parent. `MembersTest` generates the page by sending each operation with and without each member.
             """;
 
     private static final Trial.Outcome REFUSED = new Trial.Outcome(Trial.Kind.REFUSED, "");
