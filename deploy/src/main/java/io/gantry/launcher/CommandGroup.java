@@ -14,9 +14,13 @@ record CommandGroup(String heading, List<Class<?>> commands) {
     String help() {
         var text = new StringBuilder(heading + ":\n");
         for (Class<?> type : commands) {
-            Command command = Objects.requireNonNull(type.getAnnotation(Command.class));
+            Command command = annotation(type);
             text.append("  %-20s %s\n".formatted(command.name(), command.description()[0]));
         }
         return text.toString();
+    }
+
+    static Command annotation(Class<?> type) {
+        return Objects.requireNonNull(type.getAnnotation(Command.class));
     }
 }

@@ -107,9 +107,21 @@ final class GantryCommand implements Runnable {
 
     private GantryCommand() {}
 
-    static CommandLine commandLine() {
+    /** The parser for these arguments. Setting up all commands would double the startup time. */
+    static CommandLine commandLine(String... arguments) {
+        List<Class<?>> all = GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
+        List<Class<?>> named =
+                all.stream()
+                        .filter(
+                                type ->
+                                        arguments.length > 0
+                                                && type != CompletionCommand.class
+                                                && CommandGroup.annotation(type)
+                                                        .name()
+                                                        .equals(arguments[0]))
+                        .toList();
         var commandLine = new CommandLine(new GantryCommand());
-        GROUPS.forEach(group -> group.commands().forEach(commandLine::addSubcommand));
+        (named.isEmpty() ? all : named).forEach(commandLine::addSubcommand);
         commandLine.setExecutionExceptionHandler(GantryCommand::explain);
         commandLine.getSubcommands().values().forEach(GantryCommand::addHelp);
         // Set on this command alone: subcommands keep the standard layout.

@@ -52,6 +52,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger("com.hazelcast.instance.AddressPicker").setLevel(Level.ERROR);
         // At debug level the signer logs session tokens.
         context.getLogger("software.amazon.awssdk").setLevel(Level.WARN);
+        // It reports each retry when no container engine answers.
+        context.getLogger("com.github.dockerjava.zerodep").setLevel(Level.WARN);
         root.setLevel(Level.INFO);
         root.addAppender(file == null ? console() : rolling(file));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

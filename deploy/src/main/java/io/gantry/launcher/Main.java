@@ -18,7 +18,8 @@ public final class Main {
         // Formatted numbers are in stored keys, so their digits must be the same on all nodes.
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         Callable<Integer> part = part(arguments);
-        System.exit(part == null ? GantryCommand.commandLine().execute(arguments) : run(part));
+        System.exit(
+                part == null ? GantryCommand.commandLine(arguments).execute(arguments) : run(part));
     }
 
     /**

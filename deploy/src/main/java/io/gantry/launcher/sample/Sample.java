@@ -217,6 +217,10 @@ public final class Sample {
 
     /** Null until the service is steady and one of its tasks answers through the balancer. */
     private @Nullable String reply(String url) {
+        String reply = session.pages().text(URI.create(url + "/"));
+        if (reply == null) {
+            return null;
+        }
         Service service = service();
         if (service == null
                 || service.runningCount() != TASKS
@@ -224,11 +228,9 @@ public final class Sample {
                 || service.deployments().size() != 1) {
             return null;
         }
-        String reply = session.pages().text(URI.create(url + "/"));
-        return reply != null
-                        && new ClusterReader(api)
-                                .tasks(Installation.CLUSTER, SERVICE).stream()
-                                        .anyMatch(task -> names(reply, task))
+        return new ClusterReader(api)
+                        .tasks(Installation.CLUSTER, SERVICE).stream()
+                                .anyMatch(task -> names(reply, task))
                 ? reply.strip()
                 : null;
     }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Waiting for what other processes do. */
 public final class Patience {
-    private static final long STEP_MILLIS = 50;
+    private static final long STEP_MILLIS = 100;
 
     private Patience() {}
 

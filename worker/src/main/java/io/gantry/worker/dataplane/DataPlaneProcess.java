@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Starts, finds and stops the data-plane process of one worker. */
@@ -87,6 +88,7 @@ public final class DataPlaneProcess {
         command.add("setsid");
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_OPTIONS);
+        command.addAll(cacheOptions());
         command.add("-Dgantry.log=" + files.log());
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.addAll(List.of(DataPlaneMain.class.getName(), files.directory().toString()));
@@ -98,6 +100,21 @@ public final class DataPlaneProcess {
         builder.environment().keySet().retainAll(List.of("PATH", "LANG", "LC_ALL"));
         child = builder.start();
         return child;
+    }
+
+    /** The worker's class cache has most of what the data plane loads. */
+    private static List<String> cacheOptions() {
+        return Stream.of(commandLine(ProcessHandle.current().pid()).split("\0", -1))
+                .filter(option -> option.startsWith("-XX:AOTCache="))
+                .findFirst()
+                .map(
+                        cache ->
+                                List.of(
+                                        cache,
+                                        "-Xlog:aot=off,cds=off",
+                                        "-XX:+UnlockDiagnosticVMOptions",
+                                        "-XX:ArchiveRelocationMode=0"))
+                .orElse(List.of());
     }
 
     /** Writes a desired state that has only these nodes. */
