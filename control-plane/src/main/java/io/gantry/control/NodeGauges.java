@@ -1,10 +1,10 @@
 package io.gantry.control;
 
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.kernel.live.LiveStore;
 import io.gantry.control.kernel.raft.RaftNode;
 import io.gantry.control.kernel.raft.RaftStats;
 import io.gantry.control.kernel.raft.snapshot.SnapshotStats;
+import io.gantry.control.live.LiveStore;
 import io.gantry.control.metrics.Metrics.Gauge;
 import io.gantry.control.services.ecs.agent.Sessions;
 import io.gantry.control.services.logs.core.LogsState;

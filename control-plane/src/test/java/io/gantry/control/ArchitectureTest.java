@@ -128,7 +128,7 @@ class ArchitectureTest {
                         .orShould()
                         .callMethod(Math.class, "random"),
                 onlyIn("org.apache.ratis..", "io.gantry.control.kernel.raft.."),
-                onlyIn("com.hazelcast..", "io.gantry.control.kernel.live.."),
+                onlyIn("com.hazelcast..", "io.gantry.control.live.."),
                 onlyIn("io.prometheus..", "io.gantry.control.metrics.."),
                 onlyIn(
                         "io.vertx..",
@@ -148,13 +148,20 @@ class ArchitectureTest {
                         .as("the log is known by its interfaces, but to those who wire it"),
                 noClasses()
                         .that()
-                        .resideInAPackage("..control.kernel..")
+                        .resideInAnyPackage("..control.kernel..", "..control.live..")
                         .should()
                         .dependOnClassesThat(
                                 resideInAPackage("io.gantry.control..")
                                         .and(not(resideInAPackage("..control.kernel..")))
+                                        .and(not(resideInAPackage("..control.live..")))
                                         .or(resideInAPackage("software.amazon.awssdk.services..")))
                         .as("the kernel knows no service"),
+                noClasses()
+                        .that()
+                        .resideInAPackage("..control.kernel..")
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAPackage("..control.live.."),
                 noClasses()
                         .that()
                         .resideInAPackage("..control.aws..")

@@ -3,7 +3,7 @@ package io.gantry.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gantry.control.kernel.live.LiveStore.Taken;
+import io.gantry.control.live.LiveStore.Taken;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -11,9 +11,9 @@ import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.aws.metric.NodeMetrics;
 import io.gantry.control.kernel.blob.BlobStore;
 import io.gantry.control.kernel.blob.MemoryBlobStore;
-import io.gantry.control.kernel.live.LiveStore;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.live.LiveStore;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 

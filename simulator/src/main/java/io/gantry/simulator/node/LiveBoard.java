@@ -1,7 +1,7 @@
 package io.gantry.simulator.node;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.kernel.live.LiveStore;
+import io.gantry.control.live.LiveStore;
 import io.gantry.simulator.net.Network;
 import java.util.ArrayList;
 import java.util.HashMap;

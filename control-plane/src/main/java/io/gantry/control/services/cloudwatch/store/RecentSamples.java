@@ -1,9 +1,9 @@
 package io.gantry.control.services.cloudwatch.store;
 
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.kernel.live.LiveStore;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.live.LiveStore;
 import io.gantry.control.services.cloudwatch.core.MetricSegment;
 import io.gantry.control.services.cloudwatch.core.MetricSegments;
 import io.gantry.control.services.cloudwatch.store.SampleBuffer.Point;

@@ -1,8 +1,8 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.TcsMessage.InstanceStatus;
-import io.gantry.control.kernel.live.LiveStore.MachineHealth;
-import io.gantry.control.kernel.live.LiveStore.PartHealth;
+import io.gantry.control.live.LiveStore.MachineHealth;
+import io.gantry.control.live.LiveStore.PartHealth;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -4,8 +4,8 @@ import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.kernel.live.LiveStore;
-import io.gantry.control.kernel.live.LiveStore.Notice;
+import io.gantry.control.live.LiveStore;
+import io.gantry.control.live.LiveStore.Notice;
 import io.gantry.control.services.ecs.agent.Sessions;
 
 /** {@link Messenger} by this node's own session, or by a notice to the other nodes. */

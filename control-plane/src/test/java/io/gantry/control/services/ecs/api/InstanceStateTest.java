@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.kernel.live.LiveStore.MachineHealth;
-import io.gantry.control.kernel.live.LiveStore.PartHealth;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.live.LiveStore.MachineHealth;
+import io.gantry.control.live.LiveStore.PartHealth;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import java.time.Duration;
 import java.util.Collections;

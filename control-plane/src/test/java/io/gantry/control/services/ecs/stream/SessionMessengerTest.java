@@ -6,7 +6,7 @@ import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.time.LoopThread;
 import io.gantry.control.admin.World;
-import io.gantry.control.kernel.live.LiveStore.Notice;
+import io.gantry.control.live.LiveStore.Notice;
 import io.gantry.control.services.ecs.agent.Sessions;
 import java.util.ArrayList;
 import java.util.List;

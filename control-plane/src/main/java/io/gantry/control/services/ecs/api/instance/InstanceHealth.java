@@ -1,8 +1,8 @@
 package io.gantry.control.services.ecs.api.instance;
 
-import io.gantry.control.kernel.live.LiveStore;
-import io.gantry.control.kernel.live.LiveStore.MachineHealth;
-import io.gantry.control.kernel.live.LiveStore.PartHealth;
+import io.gantry.control.live.LiveStore;
+import io.gantry.control.live.LiveStore.MachineHealth;
+import io.gantry.control.live.LiveStore.PartHealth;
 import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.gantry.control.kernel.live;
+package io.gantry.control.live;
 
 import com.hazelcast.internal.networking.Channel;
 import com.hazelcast.internal.networking.HandlerStatus;

@@ -1,4 +1,4 @@
-package io.gantry.control.kernel.live;
+package io.gantry.control.live;
 
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.DefaultNodeContext;

@@ -1,4 +1,4 @@
-package io.gantry.control.kernel.live;
+package io.gantry.control.live;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,15 +12,15 @@ import com.hazelcast.core.HazelcastInstance;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Clock;
-import io.gantry.control.kernel.live.LiveStore.Heartbeat;
-import io.gantry.control.kernel.live.LiveStore.MachineHealth;
-import io.gantry.control.kernel.live.LiveStore.Notice;
-import io.gantry.control.kernel.live.LiveStore.PartHealth;
-import io.gantry.control.kernel.live.LiveStore.Taken;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.kernel.tls.PeerTrust;
 import io.gantry.control.kernel.tls.TlsMode;
+import io.gantry.control.live.LiveStore.Heartbeat;
+import io.gantry.control.live.LiveStore.MachineHealth;
+import io.gantry.control.live.LiveStore.Notice;
+import io.gantry.control.live.LiveStore.PartHealth;
+import io.gantry.control.live.LiveStore.Taken;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

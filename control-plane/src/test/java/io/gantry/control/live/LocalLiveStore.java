@@ -1,4 +1,4 @@
-package io.gantry.control.kernel.live;
+package io.gantry.control.live;
 
 import io.gantry.common.model.WorkerId;
 import java.util.HashMap;

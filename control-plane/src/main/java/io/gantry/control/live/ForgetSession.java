@@ -1,7 +1,7 @@
-package io.gantry.control.kernel.live;
+package io.gantry.control.live;
 
 import com.hazelcast.map.EntryProcessor;
-import io.gantry.control.kernel.live.LiveStore.Heartbeat;
+import io.gantry.control.live.LiveStore.Heartbeat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
