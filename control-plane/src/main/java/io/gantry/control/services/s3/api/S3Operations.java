@@ -115,7 +115,7 @@ public final class S3Operations {
             boolean authorize,
             BiFunction<BucketCall, Q, SdkPojo> handler) {
         declare(type);
-        boolean hasKey = Shape.Structure.of(type).members().containsKey("Key");
+
         operations.reads(
                 type,
                 (context, request) -> {
@@ -139,6 +139,7 @@ public final class S3Operations {
                     }
                     call.requireOwner(Members.text(request, "ExpectedBucketOwner"));
                     validate(request);
+                    boolean hasKey = Shape.Structure.of(type).members().containsKey("Key");
                     Errors.requireArgument(!hasKey || !key.isEmpty(), "The key must not be empty.");
                     validateKey(key);
                     return handler.apply(call, request);
