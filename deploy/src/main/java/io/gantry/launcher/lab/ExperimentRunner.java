@@ -59,6 +59,7 @@ record ExperimentRunner(
         try (var client = new LoadClient(url, experiment.load())) {
             awaitAnswer(client, url);
             beforeLoad.run();
+            client.warmUp();
             progress.printf(
                     "%s: %d requests a second to %s for %d s%n",
                     experiment.name(),

@@ -74,30 +74,45 @@ public record LocalWorker(Session session, Member member) {
         return session.supervisor().find(member) != null;
     }
 
-    /** Sends SIGKILL to the containers with these runtime ids. */
-    public void killContainers(Set<String> runtimeIds) {
+    /** Validates that the engine answers. That loads its client, which can take seconds. */
+    public void validateEngine() {
         if (usesDocker()) {
             try (ContainerEngine engine = engine()) {
+                runningContainers(engine, new Leftovers(session.installation(), List.of(member)));
+            }
+        }
+    }
+
+    /** Sends SIGKILL to the containers with these runtime ids, right after {@code beforeKill}. */
+    public void killContainers(Set<String> runtimeIds, Runnable beforeKill) {
+        if (usesDocker()) {
+            try (ContainerEngine engine = engine()) {
+                beforeKill.run();
                 engine.kill(runtimeIds);
             }
         } else {
+            beforeKill.run();
             killGroups(runtimeIds.stream().map(data().resolve("processes")::resolve).toList());
         }
     }
 
-    /** Sends SIGKILL to the agent, its guard, its data plane and all of its tasks. */
-    public void powerOff() {
+    /**
+     * Sends SIGKILL to the agent, its guard, its data plane and all of its tasks.
+     *
+     * @param beforeKill runs after the preparations, right before the first signal
+     */
+    public void powerOff(Runnable beforeKill) {
         var leftovers = new Leftovers(session.installation(), List.of(member));
         if (usesDocker()) {
             try (ContainerEngine engine = engine()) {
                 // Listed first, so that the tasks die right after the agent.
                 List<String> running = runningContainers(engine, leftovers);
-                killAgent();
+                killAgent(beforeKill);
                 engine.kill(running);
                 engine.kill(runningContainers(engine, leftovers));
             }
         } else {
-            killAgent();
+            killAgent(beforeKill);
             killGroups(processDirectories());
         }
         leftovers.stopGuards();
@@ -111,12 +126,14 @@ public record LocalWorker(Session session, Member member) {
         }
     }
 
-    private void killAgent() {
+    private void killAgent(Runnable beforeKill) {
         ProcessId agent = session.supervisor().find(member);
+        var dataPlane = new DataPlaneProcess(data());
+        beforeKill.run();
         if (agent != null) {
             agent.kill();
         }
-        new DataPlaneProcess(data()).kill();
+        dataPlane.kill();
         if (agent != null
                 && Patience.await(EXIT_TIMEOUT, () -> agent.runs() ? null : agent) == null) {
             throw new Failure("%s (pid %d) survived SIGKILL.".formatted(name(), agent.pid()));

@@ -1,4 +1,4 @@
-package io.gantry.launcher.lab.kinds;
+package io.gantry.launcher.lab.kinds; import java.util.stream.Stream;
 
 import io.gantry.launcher.lab.fault.Environment;
 import io.gantry.launcher.lab.fault.Fault;
@@ -53,7 +53,11 @@ public final class KillTask implements FaultKind {
 
         @Override
         public void validate(Environment environment) {
-            choose(environment);
+            choose(environment).stream().flatMap(task -> Stream.ofNullable(localWorker(environment, task))).forEach(LocalWorker::validateEngine);
+        }
+
+        private static @Nullable LocalWorker localWorker(Environment environment, Task task) {
+            return environment.local() == null ? null : LocalWorker.find(environment.local(), task.containerInstanceArn());
         }
 
         private List<Task> choose(Environment environment) {
@@ -70,17 +74,12 @@ public final class KillTask implements FaultKind {
         @Override
         public List<String> start(
                 Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
-            List<Task> tasks = choose(environment);
-            journal.accept(Map.of());
-            return tasks.stream().map(task -> kill(environment, task)).toList();
+            return choose(environment).stream().map(task -> kill(environment, task, () -> journal.accept(Map.of()))).toList();
         }
 
-        private static String kill(Environment environment, Task task) {
+        private static String kill(Environment environment, Task task, Runnable beforeKill) {
             String id = ShortText.shortName(task.taskArn());
-            LocalWorker worker =
-                    environment.local() == null
-                            ? null
-                            : LocalWorker.find(environment.local(), task.containerInstanceArn());
+            LocalWorker worker = localWorker(environment, task);
             if (worker == null) {
                 var request =
                         StopTaskRequest.builder()
@@ -88,6 +87,7 @@ public final class KillTask implements FaultKind {
                                 .task(task.taskArn())
                                 .reason("Stopped by gantry chaos run")
                                 .build();
+                beforeKill.run();
                 environment.remote().api().call(request, StopTaskResponse.class);
                 environment.killedTasks().add(task.taskArn());
                 return id + " (StopTask)";
@@ -96,7 +96,7 @@ public final class KillTask implements FaultKind {
                     task.containers().stream()
                             .map(Container::runtimeId)
                             .filter(Objects::nonNull)
-                            .collect(Collectors.toSet()));
+                            .collect(Collectors.toSet()), beforeKill);
             environment.noteKilled(List.of(task));
             return id;
         }

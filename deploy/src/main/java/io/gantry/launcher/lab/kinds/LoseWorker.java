@@ -36,7 +36,7 @@ public final class LoseWorker implements FaultKind {
 
         @Override
         public void validate(Environment environment) {
-            choose(environment);
+            choose(environment).validateEngine();
         }
 
         private LocalWorker choose(Environment environment) {

@@ -39,7 +39,7 @@ public final class LoseZone implements FaultKind {
 
         @Override
         public void validate(Environment environment) {
-            workers(environment, zone(environment));
+            workers(environment, zone(environment)).forEach(LocalWorker::validateEngine);
         }
 
         /** By the tasks' workers: an awsvpc task reports its subnet's zone, which may differ. */

@@ -44,17 +44,20 @@ final class PowerLoss {
                                         ids.contains(
                                                 ShortText.shortName(task.containerInstanceArn())))
                         .toList();
-        workers.forEach(worker -> journal.accept(Map.of(WORKER, worker.name())));
         List<CompletableFuture<Void>> kills;
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             kills =
                     workers.stream()
-                            .map(worker -> CompletableFuture.runAsync(worker::powerOff, threads))
+                            .map(worker -> CompletableFuture.runAsync(() -> powerOff(worker, journal), threads))
                             .toList();
             environment.noteKilled(tasks);
         }
         kills.forEach(CompletableFuture::join);
         return workers.stream().map(LocalWorker::name).toList();
+    }
+
+    private static void powerOff(LocalWorker worker, Consumer<Map<String, String>> journal) {
+        worker.powerOff(() -> journal.accept(Map.of(WORKER, worker.name())));
     }
 
     static void heal(Environment environment, Map<String, String> entry) {

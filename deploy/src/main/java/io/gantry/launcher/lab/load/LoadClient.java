@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class LoadClient implements AutoCloseable {
     private static final int FIRST_ERROR_STATUS = 400;
     private static final String TIMEOUT = "timeout";
+    private static final int WARM_UP_REQUESTS = 40;
+    private static final Duration MAX_WARM_UP = Duration.ofSeconds(10);
 
     /** Looks up the addresses of a host. */
     interface Resolver {
@@ -55,7 +57,7 @@ public final class LoadClient implements AutoCloseable {
     private final Resolver resolver;
     private final HttpClient http;
     private volatile List<InetAddress> addresses = List.of();
-    private @Nullable InetAddress lastConnected;
+    private volatile @Nullable InetAddress lastConnected;
 
     public LoadClient(URI url, Load load) {
         this(url, load, InetAddress::getAllByName);
@@ -81,8 +83,26 @@ public final class LoadClient implements AutoCloseable {
     /** Sends one request. Returns why it failed, or null. */
     public @Nullable String probe() {
         resolve();
+        return sendAndWait();
+    }
+
+    /**
+     * Sends requests that are not recorded, each on a new connection and to the next address, so
+     * that the first request that a failover sends to another proxy does not meet a cold process.
+     */
+    public void warmUp() {
+        resolve();
+        var clock = new Stopwatch();
+        for (int i = 0; i < WARM_UP_REQUESTS && clock.elapsed().compareTo(MAX_WARM_UP) < 0; i++) {
+            List<InetAddress> known = addresses;
+            lastConnected = known.isEmpty() ? null : known.get(i % known.size());
+            sendAndWait();
+        }
+    }
+
+    private @Nullable String sendAndWait() {
         var outcome = new CompletableFuture<Optional<String>>();
-        send(error -> outcome.complete(Optional.ofNullable(error)));
+        send(false, error -> outcome.complete(Optional.ofNullable(error)));
         return outcome.join().orElse(null);
     }
 
@@ -96,7 +116,7 @@ public final class LoadClient implements AutoCloseable {
             Duration due = Duration.ofSeconds(request).dividedBy(load.rate());
             clock.sleepUntil(due);
             open.acquire();
-            send(
+            send(true,
                     error -> {
                         recording.add(request, clock.elapsed().minus(due), error);
                         open.release();
@@ -115,10 +135,10 @@ public final class LoadClient implements AutoCloseable {
         }
     }
 
-    private void send(Consumer<@Nullable String> outcome) {
+    private void send(boolean keepAlive, Consumer<@Nullable String> outcome) {
         context.runOnContext(
                 _ ->
-                        exchange()
+                        exchange(keepAlive)
                                 .onComplete(
                                         status ->
                                                 outcome.accept(
@@ -129,7 +149,7 @@ public final class LoadClient implements AutoCloseable {
     }
 
     /** The status, once the whole body has been read. */
-    private Future<Integer> exchange() {
+    private Future<Integer> exchange(boolean keepAlive) {
         var candidates = new ArrayList<>(addresses);
         if (candidates.isEmpty()) {
             return Future.failedFuture(new UnknownHostException());
@@ -144,6 +164,9 @@ public final class LoadClient implements AutoCloseable {
                         request -> {
                             request.exceptionHandler(status::tryFail);
                             status.future().onFailure(_ -> request.reset());
+                            if (!keepAlive) {
+                                request.putHeader("Connection", "close");
+                            }
                             return request.send();
                         })
                 .compose(response -> response.handler(_ -> {}).end().map(response.statusCode()))
