@@ -66,6 +66,28 @@ class LoadClientTest {
     }
 
     @Test
+    void warmsUpEveryAddressOnNewConnections() throws IOException {
+        InetAddress other = InetAddress.ofLiteral("127.0.0.3");
+        var reached = new CopyOnWriteArrayList<InetAddress>();
+        var clients = new CopyOnWriteArrayList<InetSocketAddress>();
+        HttpHandler handler =
+                exchange -> {
+                    reached.add(exchange.getLocalAddress().getAddress());
+                    clients.add(exchange.getRemoteAddress());
+                    answer(exchange, 200);
+                };
+        var second = HttpServer.create(new InetSocketAddress(other, server.getAddress().getPort()), 0, "/", handler);
+        second.start();
+        try (LoadClient client = client(LOAD, handler, LISTENING, other)) {
+            client.warmUp();
+        } finally {
+            second.stop(0);
+        }
+        assertThat(reached).contains(LISTENING, other);
+        assertThat(Set.copyOf(clients)).hasSizeGreaterThan(2);
+    }
+
+    @Test
     void aBodyThatNeverEndsTimesOut() {
         var load = new Load(1, Duration.ofMillis(200), 1, false);
         try (LoadClient client =
