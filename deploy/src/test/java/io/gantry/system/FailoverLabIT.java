@@ -27,10 +27,13 @@ final class FailoverLabIT {
     private static final String ZONE_LOSS =
             Path.of("../examples/experiments/zone-loss.yaml").toAbsolutePath().toString();
 
+    /** As in a fresh checkout: without a class cache, so every process starts cold. */
+    private static final Path PROGRAM = Path.of(System.getProperty("gantry.distribution"));
+
     @TempDir private Path directory;
 
     private Result gantry(String... arguments) throws IOException, InterruptedException {
-        return GantryScript.packed(directory, directory.resolve("home")).run(arguments);
+        return new GantryScript(directory, directory.resolve("home"), PROGRAM, Path.of(System.getProperty("java.home"))).run(arguments);
     }
 
     @AfterEach
@@ -52,7 +55,7 @@ final class FailoverLabIT {
         var session =
                 new Session(
                         Installation.open(layout),
-                        new Supervisor(layout, new Distribution(PackedProgram.directory())));
+                        new Supervisor(layout, new Distribution(PROGRAM)));
 
         ExperimentResult passed = zoneLoss(0);
         assertThat(quickstart.output()).contains(passed.url().replaceFirst("/$", ""));

@@ -1,4 +1,4 @@
-package io.gantry.launcher.lab.load;
+package io.gantry.launcher.lab.load; import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
