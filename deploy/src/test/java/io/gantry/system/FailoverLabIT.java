@@ -33,7 +33,12 @@ final class FailoverLabIT {
     @TempDir private Path directory;
 
     private Result gantry(String... arguments) throws IOException, InterruptedException {
-        return new GantryScript(directory, directory.resolve("home"), PROGRAM, Path.of(System.getProperty("java.home"))).run(arguments);
+        return new GantryScript(
+                        directory,
+                        directory.resolve("home"),
+                        PROGRAM,
+                        Path.of(System.getProperty("java.home")))
+                .run(arguments);
     }
 
     @AfterEach
@@ -66,8 +71,6 @@ final class FailoverLabIT {
                                         .equals(second.tasks().get("hello")));
         assertThat(directory.resolve("zone-loss.html")).content().contains("lose-zone");
 
-        theWatchdogHealsAfterSigkill(session);
-
         session.api()
                 .call(
                         UpdateServiceRequest.builder().service("hello").desiredCount(1).build(),
@@ -80,6 +83,8 @@ final class FailoverLabIT {
                 });
         ExperimentResult failed = zoneLoss(1);
         assertThat(failed.totals().errors()).as("most of 15 s at 20 a second").isGreaterThan(200);
+
+        theWatchdogHealsAfterSigkill(session);
     }
 
     private ExperimentResult zoneLoss(int exitCode) throws Exception {

@@ -1,4 +1,4 @@
-package io.gantry.launcher.lab.kinds; import java.util.stream.Stream;
+package io.gantry.launcher.lab.kinds;
 
 import io.gantry.launcher.lab.fault.Environment;
 import io.gantry.launcher.lab.fault.Fault;
@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Container;
 import software.amazon.awssdk.services.ecs.model.StopTaskRequest;
@@ -53,11 +54,15 @@ public final class KillTask implements FaultKind {
 
         @Override
         public void validate(Environment environment) {
-            choose(environment).stream().flatMap(task -> Stream.ofNullable(localWorker(environment, task))).forEach(LocalWorker::validateEngine);
+            choose(environment).stream()
+                    .flatMap(task -> Stream.ofNullable(localWorker(environment, task)))
+                    .forEach(LocalWorker::validateEngine);
         }
 
         private static @Nullable LocalWorker localWorker(Environment environment, Task task) {
-            return environment.local() == null ? null : LocalWorker.find(environment.local(), task.containerInstanceArn());
+            return environment.local() == null
+                    ? null
+                    : LocalWorker.find(environment.local(), task.containerInstanceArn());
         }
 
         private List<Task> choose(Environment environment) {
@@ -74,7 +79,9 @@ public final class KillTask implements FaultKind {
         @Override
         public List<String> start(
                 Environment environment, Duration duration, Consumer<Map<String, String>> journal) {
-            return choose(environment).stream().map(task -> kill(environment, task, () -> journal.accept(Map.of()))).toList();
+            return choose(environment).stream()
+                    .map(task -> kill(environment, task, () -> journal.accept(Map.of())))
+                    .toList();
         }
 
         private static String kill(Environment environment, Task task, Runnable beforeKill) {
@@ -96,7 +103,8 @@ public final class KillTask implements FaultKind {
                     task.containers().stream()
                             .map(Container::runtimeId)
                             .filter(Objects::nonNull)
-                            .collect(Collectors.toSet()), beforeKill);
+                            .collect(Collectors.toSet()),
+                    beforeKill);
             environment.noteKilled(List.of(task));
             return id;
         }

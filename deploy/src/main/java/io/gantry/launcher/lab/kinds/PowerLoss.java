@@ -48,7 +48,10 @@ final class PowerLoss {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             kills =
                     workers.stream()
-                            .map(worker -> CompletableFuture.runAsync(() -> powerOff(worker, journal), threads))
+                            .map(
+                                    worker ->
+                                            CompletableFuture.runAsync(
+                                                    () -> powerOff(worker, journal), threads))
                             .toList();
             environment.noteKilled(tasks);
         }

@@ -116,7 +116,8 @@ public final class LoadClient implements AutoCloseable {
             Duration due = Duration.ofSeconds(request).dividedBy(load.rate());
             clock.sleepUntil(due);
             open.acquire();
-            send(true,
+            send(
+                    true,
                     error -> {
                         recording.add(request, clock.elapsed().minus(due), error);
                         open.release();

@@ -1,4 +1,4 @@
-package io.gantry.launcher.lab.load; import java.util.Set;
+package io.gantry.launcher.lab.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -76,7 +77,12 @@ class LoadClientTest {
                     clients.add(exchange.getRemoteAddress());
                     answer(exchange, 200);
                 };
-        var second = HttpServer.create(new InetSocketAddress(other, server.getAddress().getPort()), 0, "/", handler);
+        var second =
+                HttpServer.create(
+                        new InetSocketAddress(other, server.getAddress().getPort()),
+                        0,
+                        "/",
+                        handler);
         second.start();
         try (LoadClient client = client(LOAD, handler, LISTENING, other)) {
             client.warmUp();
