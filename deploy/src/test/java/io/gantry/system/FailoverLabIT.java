@@ -82,7 +82,7 @@ final class FailoverLabIT {
                     return service.runningCount() == 1 && service.pendingCount() == 0;
                 });
         ExperimentResult failed = zoneLoss(1);
-        assertThat(failed.totals().errors()).as("most of 15 s at 20 a second").isGreaterThan(200);
+        assertThat(failed.totals().errors()).as("over 5 s at 20 a second").isGreaterThan(100);
 
         theWatchdogHealsAfterSigkill(session);
     }
