@@ -70,12 +70,20 @@ public final class RollingRestart {
 
     private void handOver(Member node) {
         try {
-            session.apiOf(node)
-                    .operate("transfer-leadership", JsonNodeFactory.instance.objectNode());
+            try {
+                transferLeadership(node);
+            } catch (ApiClient.RefusedException first) {
+                // Release 0.1.0 reconnects to a restarted node only after a request has failed.
+                transferLeadership(node);
+            }
         } catch (ApiClient.RefusedException refused) {
             // The others elect one when the node is gone; it takes them a moment longer.
             progress.done("%s did not hand over: %s".formatted(node.name(), refused.getMessage()));
         }
+    }
+
+    private void transferLeadership(Member node) {
+        session.apiOf(node).operate("transfer-leadership", JsonNodeFactory.instance.objectNode());
     }
 
     private void restartWorker(Member worker) {
