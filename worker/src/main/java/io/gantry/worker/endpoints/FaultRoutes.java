@@ -40,6 +40,9 @@ final class FaultRoutes {
 
     private static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
 
+    /** Each takes kernel memory, which the task's memory limit does not cover. */
+    private static final int MAX_FAULTS = 100;
+
     private final LocalTasks tasks;
     private final Function<AcsTask, @Nullable Path> namespaces;
     private final Clock clock;
@@ -179,8 +182,12 @@ final class FaultRoutes {
         };
     }
 
-    private static Reply start(NamespaceFaults faults, Blackhole blackhole) throws IOException {
-        if (!faults.running().contains(blackhole.name())) {
+    static Reply start(NamespaceFaults faults, Blackhole blackhole) throws IOException {
+        Set<String> running = faults.running();
+        if (!running.contains(blackhole.name())) {
+            if (running.size() >= MAX_FAULTS) {
+                return error(409, "There are already " + MAX_FAULTS + " faults running");
+            }
             faults.start(blackhole);
         }
         return status("running");

@@ -8,9 +8,13 @@ import io.gantry.common.time.Clock;
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.LocalTask;
+import io.gantry.worker.network.Blackhole;
+import io.gantry.worker.network.NamespaceFaults;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +116,41 @@ class FaultRoutesTest {
     void aTaskNeedsTheSwitchAndItsOwnNamespace(String mode, boolean enabled, String message) {
         assertThat(error(call(routes(mode, enabled, null), "POST", ID, "latency/status", "")))
                 .startsWith(message);
+    }
+
+    @Test
+    void theBlackholesOfATaskAreLimited() throws Exception {
+        Process holder =
+                new ProcessBuilder("unshare", "--net", "sh", "-c", "echo ready; exec cat").start();
+        try {
+            assertThat(holder.inputReader().readLine()).isEqualTo("ready");
+            var faults = new NamespaceFaults(Path.of("/proc/" + holder.pid() + "/ns/net"));
+            String tables =
+                    IntStream.range(1, 100)
+                            .mapToObj("add table inet fault_egress_tcp_%d;"::formatted)
+                            .collect(Collectors.joining());
+            assertThat(
+                            new ProcessBuilder(
+                                            "nsenter",
+                                            "--net",
+                                            "--target",
+                                            Long.toString(holder.pid()),
+                                            "nft",
+                                            tables)
+                                    .start()
+                                    .waitFor())
+                    .isZero();
+            var last = new Blackhole(true, true, 100, List.of());
+            var excess = new Blackhole(true, true, 101, List.of());
+
+            assertThat(FaultRoutes.start(faults, last).status()).isEqualTo(200);
+            assertThat(FaultRoutes.start(faults, last).status()).isEqualTo(200);
+            assertThat(error(FaultRoutes.start(faults, excess)))
+                    .isEqualTo("409 There are already 100 faults running");
+            assertThat(faults.running()).hasSize(100);
+        } finally {
+            holder.destroyForcibly();
+        }
     }
 
     @Test
