@@ -1,5 +1,6 @@
 package io.gantry.common.wire;
 
+import io.gantry.common.io.BulkInputStream;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Decodes an aws-chunked body. A chunk is verified after it was read, so the data is trustworthy
  * only once the stream has ended.
  */
-final class AwsChunkedStream extends InputStream {
+final class AwsChunkedStream extends BulkInputStream {
     private static final int MAX_LINE_BYTES = 256;
     private static final int MAX_TRAILER_LINES = 8;
     private static final String TRAILER_SIGNATURE = "x-amz-trailer-signature";
@@ -44,12 +45,6 @@ final class AwsChunkedStream extends InputStream {
     /** A trailing header, once the stream has ended. */
     @Nullable String trailer(String lowerCaseName) {
         return trailers.get(lowerCaseName);
-    }
-
-    @Override
-    public int read() throws IOException {
-        var one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.gantry.common.wire;
 
+import io.gantry.common.io.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The decoded body of a request to S3. Reading its end verifies the length, the hashes and the
  * checksum that the request declares, and throws S3's error if one differs.
  */
-public final class S3Payload extends InputStream {
+public final class S3Payload extends BulkInputStream {
     /** The largest object or part of one request. */
     public static final long MAX_BYTES = 5L << 30;
 
@@ -178,12 +179,6 @@ public final class S3Payload extends InputStream {
     /** The MD5 in hexadecimal, once the stream has ended. */
     public String md5() {
         return HexFormat.of().formatHex(Objects.requireNonNull(results.get(S3Checksum.MD5)));
-    }
-
-    @Override
-    public int read() throws IOException {
-        var one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.gantry.worker.streams;
 
+import io.gantry.common.io.BulkInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * What arrives for a command's standard input, until it is read. Asks the sender to pause while
  * there is much of it.
  */
-final class TypedInput extends InputStream {
+final class TypedInput extends BulkInputStream {
     private static final int MUCH_BYTES = 256 << 10;
 
     private final Consumer<Boolean> pause;
@@ -51,12 +51,6 @@ final class TypedInput extends InputStream {
 
     synchronized boolean paused() {
         return paused;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.gantry.control.kernel.raft.snapshot;
 
 import io.gantry.common.disk.DiskException;
+import io.gantry.common.io.BulkInputStream;
 import io.gantry.control.kernel.raft.codec.DeduplicationTable;
 import io.gantry.control.kernel.raft.codec.Records;
 import io.gantry.control.kernel.raft.codec.Release;
@@ -14,7 +15,6 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -292,19 +292,13 @@ public final class SnapshotFile {
     }
 
     /** The next bytes of a channel. */
-    private static final class Limited extends InputStream {
+    private static final class Limited extends BulkInputStream {
         private final SeekableByteChannel channel;
         private long left;
 
         Limited(SeekableByteChannel channel, long length) {
             this.channel = channel;
             this.left = length;
-        }
-
-        @Override
-        public int read() throws IOException {
-            var one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override
