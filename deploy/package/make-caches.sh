@@ -28,6 +28,9 @@ exec 8<"$lists"
 flock --nonblock 8 || exit 0
 trap 'rm -rf -- "$lists"' EXIT
 make_cache control-plane gantry &
-make_cache launcher gantry
-make_cache worker gantry-worker
-wait "$!"
+node=$!
+(make_cache launcher gantry; make_cache worker gantry-worker) &
+status=0
+wait "$!" || status=$?
+wait "$node"
+exit "$status"

@@ -15,6 +15,7 @@ gantry() {
 
 export GANTRY_HOME=$scratch
 mkdir -p -- "$lists"
+trap 'options=(); gantry down --wipe; rm -rf -- "$scratch" "$lists"; exit 1' HUP INT TERM
 echo 'now: running an installation to see which classes it loads'
 options=("-Dgantry.class-lists=$lists" "-XX:DumpLoadedClassList=$lists/launcher.list")
 gantry quickstart --nodes 3 --workers 1 --port "$port" --engine "${GANTRY_TRAINING_ENGINE:-auto}" ||
