@@ -74,7 +74,9 @@ public final class RollingRestart {
                 transferLeadership(node);
             } catch (ApiClient.RefusedException first) {
                 // Release 0.1.0 reconnects to a restarted node only after a request has failed.
-                transferLeadership(node);
+                if (leads(session, node)) {
+                    transferLeadership(node);
+                }
             }
         } catch (ApiClient.RefusedException refused) {
             // The others elect one when the node is gone; it takes them a moment longer.
