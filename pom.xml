@@ -852,14 +852,13 @@
 
     <profiles>
         <profile>
-            <!-- Error Prone and NullAway. "gantry build" turns them off with -Dquick. -->
+            <!-- Error Prone and NullAway. "gantry test" runs this build beside the tests. -->
             <id>analysis</id>
-            <activation>
-                <property>
-                    <name>!quick</name>
-                </property>
-            </activation>
+            <properties>
+                <exec.skip>true</exec.skip>
+            </properties>
             <build>
+                <directory>${project.basedir}/target/analysis</directory>
                 <plugins>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>

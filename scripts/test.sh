@@ -68,14 +68,21 @@ lint_python
 check_console
 start_dockerd
 
-# Maven would take the classes of a quick build for up to date, and not analyze them.
-if [ -e deploy/target/unanalyzed ]; then
-    rm -rf -- ./*/target/classes/io deploy/target/unanalyzed
-fi
+# Static analysis takes several times as long as compiling, so it uses the CPU time that the tests leave.
+analysis_log=$GANTRY_HOME/logs/analysis.log
+setpriv --pdeathsig TERM nice -n 19 mvn -B -Panalysis test-compile "$@" >"$analysis_log" 2>&1 &
+analysis=$!
 
 status=0
 rm -rf -- ./*/target/surefire-reports ./*/target/failsafe-reports
-env -u GANTRY_HOME AWS_EC2_METADATA_DISABLED=true mvn -B -T2 verify "${options[@]}" "$@" || status=$?
+env -u GANTRY_HOME AWS_EC2_METADATA_DISABLED=true mvn -B -T2 -Dspotless.check.skip verify "${options[@]}" "$@" || status=$?
 check_skips || status=1
+if wait "$analysis"; then
+    echo 'The format check, Error Prone and NullAway passed'
+else
+    cat -- "$analysis_log" >&2
+    echo 'The format check, Error Prone or NullAway failed' >&2
+    status=1
+fi
 printf 'Tests ended with %d after %d s\n' "$status" "$SECONDS"
 exit "$status"
