@@ -75,8 +75,9 @@ final class LauncherIT {
         Map<String, String> replies = replies(first.output());
         assertThat(replies).as(first.output()).hasSize(1);
         List<String> end = first.output().strip().lines().toList().reversed();
-        assertThat(end.getFirst()).startsWith("http://127.0.0.1:" + port + "/console/#link=");
-        assertThat(end.get(3)).matches(REPLY);
+        assertThat(end.get(3)).isEqualTo("Try next:");
+        assertThat(end.get(5)).startsWith("http://127.0.0.1:" + port + "/console/#link=");
+        assertThat(end.get(8)).matches(REPLY);
         Set<String> tasks = answersOfBothTasks(replies);
         assertThat(replies(gantry("quickstart").output()).keySet()).isEqualTo(replies.keySet());
         assertThat(first.output())
