@@ -85,7 +85,7 @@ public final class Obstacles {
                             "to stop")
                     .forEach(found::add);
         }
-        if (census.healthy() > 0 && StopBudget.spareAcrossLanes(state, census) <= 0) {
+        if (StopBudget.spareAcrossLanes(state, census) <= 0 && census.healthy() > 0) {
             found.add(
                     "keeps the tasks of deployment %s until enough other tasks are healthy."
                             .formatted(service.primary().id()));
@@ -117,6 +117,9 @@ public final class Obstacles {
 
     /** A deployment that would shrink now if its tasks were not protected. */
     private Stream<String> protectedTasks() {
+        if (census.all().noneMatch(census::isProtected)) {
+            return Stream.of();
+        }
         var budget = new StopBudget(state, census);
         long primary = service.primary().number();
         return Stream.concat(census.sound().stream(), census.leaving().stream())

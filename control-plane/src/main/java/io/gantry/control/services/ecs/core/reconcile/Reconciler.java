@@ -255,9 +255,13 @@ public final class Reconciler {
     }
 
     private List<TaskId> stops() {
+        List<Task> candidates = stopCandidates().toList();
+        if (candidates.isEmpty()) {
+            return List.of();
+        }
         var budget = new StopBudget(state, census);
         var stops = new ArrayList<TaskId>();
-        stopCandidates().filter(budget::allows).map(Task::id).forEach(stops::add);
+        candidates.stream().filter(budget::allows).map(Task::id).forEach(stops::add);
         return stops;
     }
 
@@ -275,7 +279,8 @@ public final class Reconciler {
         var order = new StopOrder(state, census, random);
         Stream<Task> surplus = census.excess() == 0 ? Stream.of() : surplus(order);
         Stream<Task> unhealthy = sick == 0 ? Stream.of() : order.unhealthy();
-        return Stream.of(surplus, unhealthy.limit(sick), order.leaving()).flatMap(tasks -> tasks);
+        Stream<Task> leaving = census.leaving().isEmpty() ? Stream.of() : order.leaving();
+        return Stream.of(surplus, unhealthy.limit(sick), leaving).flatMap(tasks -> tasks);
     }
 
     /** By capacity providers, then by zones if they are to be even, then as strategies say. */

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * the way of others.
  *
  * @param current those of the primary deployment, where they may stay
+ * @param sound the current ones that have not failed their health checks
  * @param leaving those that have to be replaced: of earlier deployments, or on draining machines
  * @param draining the draining machines among those of the tasks
  * @param nowMillis the time at which they are counted
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public record ServiceTasks(
         Service service,
         List<Task> current,
+        List<Task> sound,
         List<Task> leaving,
         Set<WorkerId> draining,
         long nowMillis,
@@ -52,6 +54,7 @@ public record ServiceTasks(
 
     public ServiceTasks {
         current = List.copyOf(current);
+        sound = List.copyOf(sound);
         leaving = List.copyOf(leaving);
         draining = Set.copyOf(draining);
         lost = List.copyOf(lost);
@@ -102,9 +105,12 @@ public record ServiceTasks(
                                 task,
                                 service,
                                 draining.contains(task.worker()) && !waiting.contains(task.id()));
+        List<Task> current = wanted.stream().filter(stays).toList();
+
         return new ServiceTasks(
                 service,
-                wanted.stream().filter(stays).toList(),
+                current,
+                current.stream().filter(task -> !isFailing(task, service, nowMillis)).toList(),
                 wanted.stream().filter(stays.negate()).toList(),
                 draining,
                 nowMillis,
@@ -210,11 +216,6 @@ public record ServiceTasks(
         return task.last() == Status.RUNNING && !isUnhealthy(task);
     }
 
-    /** Tasks that may stay and have not failed their health checks. */
-    List<Task> sound() {
-        return current.stream().filter(task -> !failing(task)).toList();
-    }
-
     /**
      * Tasks that the scheduler must leave running. Where a deployment goes a few tasks at a time,
      * no more of the earlier ones than those few may be gone.
@@ -268,6 +269,10 @@ public record ServiceTasks(
 
     /** Whether it has to be replaced as its health checks say that it does not work. */
     public boolean failing(Task task) {
+        return isFailing(task, service, nowMillis);
+    }
+
+    private static boolean isFailing(Task task, Service service, long nowMillis) {
         return isUnhealthy(task) && nowMillis - task.times().startedAt() >= service.graceMillis();
     }
 
