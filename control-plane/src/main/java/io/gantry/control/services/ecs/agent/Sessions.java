@@ -1,7 +1,6 @@
 package io.gantry.control.services.ecs.agent;
 
 import io.gantry.common.acs.AcsMessage;
-import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
@@ -24,10 +23,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -36,11 +36,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class Sessions implements Replica.Listener {
     private static final Duration LIVE_BEAT = Duration.ofSeconds(5);
 
+    /**
+     * Sessions that one task of the loop serves. Heartbeats and lease renewals share the loop, and
+     * must not wait for a burst of placements on thousands of workers.
+     */
+    static final int MAX_SESSIONS_PER_STEP = 100;
+
     private final SessionContext context;
     private final LiveStore live;
     private final Map<WorkerId, WorkerSession> sessions = new TreeMap<>();
-    private final Set<WorkerId> touched = ConcurrentHashMap.newKeySet();
-    private final Map<TaskId, WorkerId> touchedTasks = new ConcurrentHashMap<>();
+    private final Queue<DirtyKeys> touched = new ConcurrentLinkedQueue<>();
+    private final SequencedSet<WorkerSession> due = new LinkedHashSet<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean allChanged = new AtomicBoolean();
     private volatile State lastApplied = State.EMPTY;
@@ -118,8 +124,7 @@ public final class Sessions implements Replica.Listener {
 
     private void note(DirtyKeys change) {
         if (!change.workers().isEmpty()) {
-            touchedTasks.putAll(change.tasks());
-            touched.addAll(change.workers());
+            touched.add(change);
             schedule();
         }
     }
@@ -138,27 +143,39 @@ public final class Sessions implements Replica.Listener {
 
     private void lookAtTouched() {
         scheduled.set(false);
-        var looking = new LinkedHashSet<WorkerSession>();
         if (allChanged.getAndSet(false)) {
-            looking.addAll(sessions.values());
+            due.addAll(sessions.values());
         }
-        for (WorkerId worker : List.copyOf(touched)) {
-            touched.remove(worker);
-            WorkerSession session = sessions.get(worker);
-            if (session != null) {
-                looking.add(session);
+        for (DirtyKeys change = touched.poll(); change != null; change = touched.poll()) {
+            markDue(change);
+        }
+        try {
+            for (int i = 0; i < MAX_SESSIONS_PER_STEP && !due.isEmpty(); i++) {
+                due.removeFirst().look();
+            }
+        } finally {
+            if (!due.isEmpty()) {
+                schedule();
             }
         }
-        touchedTasks.forEach(
-                (task, worker) -> {
-                    touchedTasks.remove(task);
-                    WorkerSession session = sessions.get(worker);
-                    if (session != null) {
-                        session.touch(task);
-                        looking.add(session);
-                    }
-                });
-        looking.forEach(WorkerSession::look);
+    }
+
+    private void markDue(DirtyKeys change) {
+        for (WorkerId worker : change.workers()) {
+            WorkerSession session = sessions.get(worker);
+            if (session != null) {
+                due.add(session);
+            }
+        }
+        change.tasks()
+                .forEach(
+                        (task, worker) -> {
+                            WorkerSession session = sessions.get(worker);
+                            if (session != null) {
+                                session.touch(task);
+                                due.add(session);
+                            }
+                        });
     }
 
     /**

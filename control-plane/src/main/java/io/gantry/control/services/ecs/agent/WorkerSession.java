@@ -1,43 +1,19 @@
 package io.gantry.control.services.ecs.agent;
 
-import static io.gantry.common.acs.AcsMessage.IAMRoleCredentialsMessage.TASK_APPLICATION;
-import static io.gantry.common.acs.AcsMessage.IAMRoleCredentialsMessage.TASK_EXECUTION;
-
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsMessage.GantryHeartbeatMessage;
 import io.gantry.common.acs.AcsMessage.GantryInventoryMessage;
 import io.gantry.common.acs.AcsMessage.GantryLeaseMessage;
-import io.gantry.common.acs.AcsMessage.TaskIdentifier;
-import io.gantry.common.acs.AcsMessage.TaskStopVerificationAck;
 import io.gantry.common.acs.AcsMessage.TaskStopVerificationMessage;
-import io.gantry.common.acs.AcsTask;
-import io.gantry.common.acs.AcsTask.RoleCredentials;
-import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Timers;
-import io.gantry.control.aws.auth.RoleKeys;
-import io.gantry.control.kernel.log.CommandLog;
-import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.RootKeys;
-import io.gantry.control.services.ecs.core.command.InstanceCommand.ReconcileWorker;
-import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.ecs.core.state.Task;
-import io.gantry.control.services.ecs.core.state.Task.Status;
-import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.Worker;
-import io.gantry.control.services.ecs.core.volume.TaskVolumes;
-import io.gantry.control.services.efs.auth.MountDeniedException;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,28 +39,23 @@ final class WorkerSession {
      */
     static final Duration LOOK = Duration.ofMinutes(5);
 
-    private static final int TASKS_PER_MESSAGE = 10;
-
     private final WorkerId worker;
     private final long session;
     private final String accessKeyId;
     private final SessionContext context;
     private final Outbound agent;
     private final Consumer<WorkerSession> onClosed;
-    private final Orders orders = new Orders();
-    private final CredentialPushes pushes = new CredentialPushes();
+
     private final NetworkUpdates networks = new NetworkUpdates();
     private final FileSystemDeletionUpdates deletions = new FileSystemDeletionUpdates();
-    private final EfsPayloads efs = new EfsPayloads();
+    private final TaskDelivery delivery;
+    private final InventoryCheck inventory;
     private final Messages messages;
     private final NodeReports balancers;
     private final VolumeUpdates volumes;
     private long silentNanos;
     private long watchedNanos;
     private boolean closed;
-
-    /** Whether everything that concerns the agent has been looked at, or was touched since. */
-    private boolean complete;
 
     WorkerSession(
             WorkerId worker,
@@ -102,6 +73,8 @@ final class WorkerSession {
         this.balancers = new NodeReports(worker, context);
         this.volumes = new VolumeUpdates(worker, context);
         this.messages = new Messages(worker, session, context);
+        this.delivery = new TaskDelivery(this, context, agent, messages);
+        this.inventory = new InventoryCheck(this, worker, context, delivery);
     }
 
     WorkerId worker() {
@@ -208,12 +181,12 @@ final class WorkerSession {
 
     /** The agent may have to be told something of the task at the next look. */
     void touch(TaskId task) {
-        orders.touch(task);
+        delivery.touch(task);
     }
 
     /** The same for all its tasks. */
     void lookAtAll() {
-        complete = false;
+        delivery.touchAll();
         look();
     }
 
@@ -253,156 +226,15 @@ final class WorkerSession {
             agent.send(storage);
         }
         deletions.next(context.root().state(), state, row).forEach(agent::send);
-        if (pushes.resetIfRotated(Check.present(state.realm(), "realm").rootKey().id())) {
-            complete = false;
-        }
-        List<Task> alive = complete ? List.of() : states.alive().toList();
-        if (!complete) {
-            orders.touchAll(alive);
-        }
-        order(states, orders.next(states));
-        complete = complete || pushCredentials(states, alive);
+        delivery.deliver(state, states);
     }
 
-    private void order(WorkerStates states, List<Task> news) {
-        for (int from = 0; from < news.size() && !closed; from += TASKS_PER_MESSAGE) {
-            if (messages.areUsedUp()) {
-                close("the numbers of this session are used up");
-            } else {
-                int to = Math.min(news.size(), from + TASKS_PER_MESSAGE);
-                send(states, news.subList(from, to));
-            }
-        }
-    }
-
-    private void send(WorkerStates states, List<Task> news) {
-        List<AcsTask> tasks =
-                news.stream()
-                        .filter(task -> admit(states, task))
-                        .flatMap(task -> Stream.ofNullable(payload(states, task)))
-                        .toList();
-        if (!tasks.isEmpty()) {
-            agent.send(messages.payload(states.own(), tasks));
-        }
-    }
-
-    /** Stops a pending task whose roles or volume cannot be provided, and returns false for it. */
-    private boolean admit(WorkerStates states, Task task) {
-        if (!task.wanted() || task.last() != Task.Status.PENDING) {
-            return true;
-        }
-        ClusterState state = states.stateOf(task.id());
-        TaskDefinitionRow row = definition(state, task);
-        String violation =
-                context.roles()
-                        .violation(
-                                TaskRoles.assumedBy(
-                                        Check.present(state.realm(), "realm"), task, row));
-        String volume =
-                row.definition().volumes().isEmpty() ? null : TaskVolumes.nameIn(row.definition());
-        if (volume != null && task.footprint().volume() == null) {
-            // Task sets have no member for it.
-            violation =
-                    "The volume '"
-                            + volume
-                            + "' is configuredAtLaunch, but has no volume configuration.";
-        }
-        if (violation == null) {
-            return true;
-        }
-        failToStart(states, task, violation);
-        return false;
-    }
-
-    private static TaskDefinitionRow definition(ClusterState state, Task task) {
-        return Check.present(
-                state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition());
-    }
-
-    private void failToStart(WorkerStates states, Task task, String violation) {
-        ClusterState state = states.stateOf(task.id());
-        var _ =
-                states.log(context.commands(), state)
-                        .submit(new TaskCommand.StopTask(task.id(), "TaskFailedToStart", violation))
-                        .whenComplete(
-                                (_, failure) -> {
-                                    if (failure != null) {
-                                        // The next session validates the task again.
-                                        context.timers()
-                                                .run(() -> close("a task could not be stopped"));
-                                    }
-                                });
-    }
-
-    /** Null for a task that is stopped because it may not mount an EFS volume. */
-    private @Nullable AcsTask payload(WorkerStates states, Task task) {
-        ClusterState state = states.stateOf(task.id());
-        Payloads payloads = context.payloads(state);
-        if (!task.wanted()) {
-            return payloads.stop(task);
-        }
-        try {
-            AcsTask run =
-                    efs.resolve(context.root().state(), state, task, payloads.run(state, task));
-            return withCredentials(state, task, run);
-        } catch (MountDeniedException denied) {
-            failToStart(states, task, String.valueOf(denied.getMessage()));
-            return null;
-        }
-    }
-
-    private WorkerStates states() {
+    WorkerStates states() {
         return WorkerStates.of(context.replica().state(), worker);
     }
 
-    private AcsTask withCredentials(ClusterState state, Task task, AcsTask told) {
-        TaskRoles roles = roles(state, task);
-        if (roles.isNone()) {
-            return told;
-        }
-        pushes.sent(task.id(), context.clock().nowMillis());
-        return told.withCredentials(roles.application(), roles.execution());
-    }
-
-    private TaskRoles roles(ClusterState state, Task task) {
-        TaskDefinitionRow row = definition(state, task);
-        if (!TaskRoles.mayHaveAny(task, row)) {
-            return TaskRoles.NONE;
-        }
-        InstallationIdentity identity = Check.present(state.realm(), "realm");
-        return TaskRoles.of(
-                identity,
-                task,
-                row,
-                RoleKeys.of(identity, RootKeys.at(state.state(), task.times().createdAt())),
-                context.clock().now());
-    }
-
-    /** False if some did not fit into the socket: these are sent when it has room again. */
-    private boolean pushCredentials(WorkerStates states, List<Task> alive) {
-        long now = context.clock().nowMillis();
-        pushes.keep(alive);
-        for (Task task : alive) {
-            ClusterState state = states.stateOf(task.id());
-            TaskRoles roles = pushes.isDue(task.id(), now) ? roles(state, task) : TaskRoles.NONE;
-            if (roles.isNone()) {
-                continue;
-            }
-            if (!agent.writable()) {
-                return false;
-            }
-            push(state, task, TASK_APPLICATION, roles.application());
-            push(state, task, TASK_EXECUTION, roles.execution());
-            pushes.sent(task.id(), now);
-        }
-        return true;
-    }
-
-    private void push(
-            ClusterState state, Task task, String type, @Nullable RoleCredentials credentials) {
-        if (credentials != null) {
-            agent.send(messages.credentials(state, task, type, credentials));
-        }
+    boolean isClosed() {
+        return closed;
     }
 
     private void sendManifest() {
@@ -426,8 +258,8 @@ final class WorkerSession {
         }
         hear();
         switch (message) {
-            case TaskStopVerificationMessage question -> verifyStops(question);
-            case GantryInventoryMessage inventory -> reconcile(inventory);
+            case TaskStopVerificationMessage question -> inventory.verifyStops(question);
+            case GantryInventoryMessage report -> inventory.reconcile(report);
             case AcsMessage.GantryBalancerMessage(var nodes) -> balancers.received(nodes);
             case AcsMessage.GantryVolumeStatusMessage report -> volumes.received(report);
             case GantryHeartbeatMessage(long number) -> renew(number);
@@ -437,76 +269,6 @@ final class WorkerSession {
                 // instead.
             }
         }
-    }
-
-    /** Confirms the end of those that should really not run; the others are left alone. */
-    private void verifyStops(TaskStopVerificationMessage question) {
-        WorkerStates states = states();
-        List<TaskIdentifier> stops =
-                question.stopCandidates().stream()
-                        .filter(candidate -> !shouldRun(states, candidate.taskArn()))
-                        .map(
-                                candidate ->
-                                        new TaskIdentifier(
-                                                candidate.taskArn(),
-                                                candidate.taskClusterArn(),
-                                                Status.STOPPED.name()))
-                        .toList();
-        agent.send(
-                new TaskStopVerificationAck(
-                        question.messageId(), context.clock().nowMillis(), stops));
-    }
-
-    private boolean shouldRun(WorkerStates states, String arn) {
-        TaskId id = taskId(arn);
-        Task task = id == null ? null : states.find(id);
-        return task != null && task.worker().equals(worker) && task.alive() && !task.mustStop();
-    }
-
-    private void reconcile(GantryInventoryMessage inventory) {
-        var known = new HashSet<TaskId>();
-        inventory.tasks().stream()
-                .map(each -> taskId(each.taskArn()))
-                .filter(Objects::nonNull)
-                .forEach(known::add);
-        repeatUnlessDone(
-                context.replica()
-                        .catchUp()
-                        .thenRun(() -> context.timers().run(() -> giveUpAllBut(known))));
-    }
-
-    private void giveUpAllBut(Set<TaskId> known) {
-        WorkerStates states = states();
-        states.all()
-                .forEach(
-                        state -> giveUpAllBut(known, state, states.log(context.commands(), state)));
-    }
-
-    private void giveUpAllBut(Set<TaskId> known, ClusterState state, CommandLog log) {
-        List<TaskId> missing =
-                state.aliveOn(worker)
-                        .filter(task -> task.last() == Status.RUNNING)
-                        .map(Task::id)
-                        .filter(task -> !known.contains(task) && !orders.toldToRun(task))
-                        .toList();
-        if (!closed && !missing.isEmpty()) {
-            repeatUnlessDone(log.submit(new ReconcileWorker(worker, session, missing)));
-        }
-    }
-
-    private void repeatUnlessDone(CompletableFuture<?> step) {
-        var _ =
-                step.whenComplete(
-                        (_, failure) -> {
-                            if (failure != null) {
-                                context.timers().run(this::repeatInventory);
-                            }
-                        });
-    }
-
-    /** Agents tell what they have once in a session. */
-    private void repeatInventory() {
-        close("the log did not take the agent's inventory");
     }
 
     static @Nullable TaskId taskId(String arn) {

@@ -543,4 +543,26 @@ class WorkerSessionTest {
         }
         assertThat(agent.closed).isFalse();
     }
+
+    @Test
+    void aBurstOfPlacementsLetsOtherWorkOfTheLoopRun() {
+        var agents = new ArrayList<Agent>();
+        var workers = new ArrayList<WorkerId>();
+        for (int i = 0; i < 3 * Sessions.MAX_SESSIONS_PER_STEP; i++) {
+            WorkerId each = world.worker();
+            workers.add(each);
+            agents.add(new Agent());
+            sessions.open(each, world.connect(each), agents.getLast());
+        }
+        world.time.settle();
+        workers.forEach(world::run);
+        var servedBefore = new ArrayList<Long>();
+        world.time.run(
+                () ->
+                        servedBefore.add(
+                                agents.stream().filter(each -> !each.orders().isEmpty()).count()));
+        world.time.settle();
+        assertThat(servedBefore).containsExactly((long) Sessions.MAX_SESSIONS_PER_STEP);
+        assertThat(agents).allMatch(each -> each.orders().size() == 1);
+    }
 }
