@@ -51,13 +51,13 @@ public final class SampleImage {
             server=${uri%%/*}
             case $server in *:*) ;; *) server=$server:80 ;; esac
             # A statically linked wget may crash without the machine's name service files.
-            for attempt in 1 2 3 4 5; do
+            # nc half-closes at the end of its input, which cancels the request, so it waits.
+            for seconds in 0.2 0.5 1 2 4; do
                 [ -n "$uri" ] || break
-                task=$(printf 'GET /%s/task HTTP/1.0\\r\\n\\r\\n' "${uri#*/}" |
-                    $b nc -w 2 "${server%:*}" "${server#*:}" |
+                task=$({ printf 'GET /%s/task HTTP/1.0\\r\\n\\r\\n' "${uri#*/}"; $b sleep $seconds; } |
+                    $b nc -w 5 "${server%:*}" "${server#*:}" |
                     $b sed -n 's/.*"TaskARN" *: *"\\([^"]*\\)".*/\\1/p')
                 [ -n "$task" ] && break
-                $b sleep 0.5
             done
             echo "Hello from ${task:+task ${task##*/} in }container $($b hostname)" >/www/index.html
             $b httpd -f -p 8080 -h /www &
