@@ -163,6 +163,7 @@ final class ChaosExperiment {
 
     private ChaosRound round(
             int number, ChaosLoad load, LeaderWatch leaders, ClusterWatch cluster) {
+        leaders.pollFast(true);
         calm(load, cluster);
         String leader = leader();
         List<Member> hit = targets.find(plan.words(), leader);
@@ -172,6 +173,7 @@ final class ChaosExperiment {
         faults.inject(plan.fault(), hit, plan.duration());
         tellFault(number, hit, nodes.contains(leader));
         Patience.rest(plan.duration().toMillis());
+        leaders.pollFast(false);
         long heal = System.nanoTime();
         faults.heal(true);
         Long well = awaitWell(cluster);

@@ -13,12 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks every node all the time whom it takes for the leader. */
 final class LeaderWatch implements AutoCloseable {
-    private static final long STEP_MILLIS = 40;
+    private static final long FAST_STEP_MILLIS = 40;
+
+    /** Between faults, when a restarted node needs the CPU. */
+    private static final long SLOW_STEP_MILLIS = 500;
 
     private final StatusPages pages;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final ConcurrentLinkedQueue<Sighting> sightings = new ConcurrentLinkedQueue<>();
     private volatile boolean running = true;
+    private volatile boolean fast;
 
     LeaderWatch(StatusPages pages) {
         this.pages = pages;
@@ -36,6 +40,11 @@ final class LeaderWatch implements AutoCloseable {
         nodes.forEach(node -> threads.execute(() -> keepAsking(node)));
     }
 
+    /** Whether to ask often enough to time an election; applies within half a second. */
+    void pollFast(boolean fast) {
+        this.fast = fast;
+    }
+
     private void keepAsking(Member node) {
         Sighting last = null;
         while (running) {
@@ -49,7 +58,7 @@ final class LeaderWatch implements AutoCloseable {
                     last = seen;
                 }
             }
-            Patience.rest(STEP_MILLIS);
+            Patience.rest(fast ? FAST_STEP_MILLIS : SLOW_STEP_MILLIS);
         }
     }
 
