@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -123,17 +124,25 @@ final class WebStackFailoverIT {
             Patiently.awaitTrue("the first answer", () -> !answers.isEmpty());
             step.run();
             int sent = answers.size();
-            Patiently.awaitTrue("more requests", () -> answers.size() >= sent + 150);
+            // A killed worker's task may still be in the middle of its replacement.
+            Patiently.awaitTrue(
+                    "answers from two tasks after " + what,
+                    () -> answers.size() >= sent + 150 && latest(answers).size() == 2);
         }
         List<String> all = List.copyOf(answers);
         List<String> failures = all.stream().filter(each -> !each.startsWith("release ")).toList();
         System.out.printf(
                 "%d of %d requests failed during %s%n", failures.size(), all.size(), what);
         assertThat(failures).as("failures during %s", what).hasSizeLessThanOrEqualTo(maxFailures);
-        assertThat(Set.copyOf(all.subList(all.size() - 100, all.size())))
+        assertThat(latest(all))
                 .as("answers after %s", what)
                 .hasSize(2)
                 .allMatch(each -> each.startsWith("release " + release + " on "));
+    }
+
+    private static Set<String> latest(Collection<String> answers) {
+        List<String> all = List.copyOf(answers);
+        return Set.copyOf(all.subList(all.size() - 100, all.size()));
     }
 
     private Stack await(String id, String status) {
