@@ -14,6 +14,9 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -247,6 +250,39 @@ class RaftNodeTest {
             create(left, "after");
             left.catchUp().get(5, TimeUnit.SECONDS);
             assertThat(ClusterState.of(left.state()).clusters().get("after")).isNotNull();
+        }
+    }
+
+    @Test
+    void aCandidateReplacesAConnectionThatIsOpenButSilent() throws Exception {
+        try (var nodes = Nodes.started(directory, 3, Limits.USUAL)) {
+            int behind = nodes.follower();
+            create(nodes.node(behind), "before");
+            nodes.crash(behind);
+            create(nodes.node(nodes.leader()), "missed");
+            int leader = nodes.leader();
+            nodes.crash(nodes.follower());
+            RaftNode left = nodes.node(leader);
+            Awaiting.until("the leader steps down", () -> !left.role().leading());
+
+            var silent = new ArrayList<Socket>();
+            try {
+                try (var listener =
+                        new ServerSocket(
+                                nodes.peer(behind).port(), 0, InetAddress.getLoopbackAddress())) {
+                    listener.setSoTimeout(30_000);
+                    // The first connection that carries a request is the candidate's.
+                    do {
+                        silent.add(listener.accept());
+                    } while (silent.getLast().getInputStream().read() < 0);
+                }
+                nodes.start(behind);
+                assertThat(nodes.leader()).isEqualTo(leader);
+            } finally {
+                for (Socket socket : silent) {
+                    socket.close();
+                }
+            }
         }
     }
 

@@ -133,17 +133,26 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
             throws IOException {
         RaftPeerId peer = RaftPeerId.valueOf(header.getReplyId());
         long millis = RpcChannels.RPC_TIMEOUT.toMillis() + header.getTimeoutMs();
+        PeerConnection connection = getProxies().to(peer);
+        var reply = connection.send(header.getCallId(), request.build());
         try {
-            return getProxies()
-                    .to(peer)
-                    .send(header.getCallId(), request.build())
-                    .get(millis, TimeUnit.MILLISECONDS);
+            return reply.get(millis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
             throw IOUtils.toIOException(failed);
         } catch (TimeoutException late) {
             getProxies().resetProxy(peer);
             throw new TimeoutIOException(peer + " did not reply in " + millis + " ms", late);
         } catch (InterruptedException interrupted) {
+            // Ratis interrupts a vote request long before its timeout. Without this, a candidate
+            // would use a silent connection forever.
+            var _ =
+                    reply.orTimeout(millis, TimeUnit.MILLISECONDS)
+                            .whenComplete(
+                                    (_, failure) -> {
+                                        if (failure instanceof TimeoutException) {
+                                            connection.close();
+                                        }
+                                    });
             Thread.currentThread().interrupt();
             throw IOUtils.toInterruptedIOException("calling " + peer, interrupted);
         }
