@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.Failure;
 import software.amazon.awssdk.services.ecs.model.RunTaskResponse;
 import software.amazon.awssdk.services.ecs.model.ServiceEvent;
+import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 class AwsvpcPlacementTest extends AwsvpcFixture {
@@ -102,6 +103,32 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
         assertThat(run(1, in(A, B)).tasks())
                 .extracting(each -> detail(each, "subnetId"))
                 .containsExactly(B);
+    }
+
+    @Test
+    void aServiceThatLacksAddressesReservesNoResourcesByPreemption() {
+        worker("us-east-1a");
+        String low = office.definition("low");
+        ecs.createService(
+                r -> r.cluster("demo").serviceName("low").taskDefinition(low).desiredCount(4));
+        Life.of(office, 1);
+        // The free memory holds 32 of its tasks, and the subnet 11.
+        Tag priority = Tag.builder().key("gantry:priority").value("90").build();
+        ecs.createService(
+                r ->
+                        r.cluster("demo")
+                                .serviceName("web")
+                                .taskDefinition("web")
+                                .desiredCount(40)
+                                .networkConfiguration(in(A))
+                                .tags(priority));
+        Life.of(office, 1);
+        ecs.updateService(r -> r.cluster("demo").service("low").desiredCount(6));
+        Life.of(office, 1);
+
+        assertThat(ecs.describeServices(r -> r.cluster("demo").services("web", "low")).services())
+                .extracting(each -> each.runningCount())
+                .containsExactly(11, 6);
     }
 
     @Test
