@@ -2,7 +2,6 @@ package io.gantry.control.kernel.raft;
 
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.transport.ChannelTls;
-import io.gantry.control.kernel.raft.transport.PeerConnection;
 import io.gantry.control.kernel.raft.transport.PeerConnections;
 import io.gantry.control.kernel.raft.transport.RpcChannels;
 import java.io.IOException;
@@ -10,8 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerReplyProto;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
@@ -20,7 +17,6 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.RaftException;
-import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 
 /**
  * One connection to each of the other nodes, made when it is first used and made anew after a
@@ -64,24 +60,13 @@ final class PeerLink implements AutoCloseable {
                         .setRaftClientRequest(ClientProtoUtils.toRaftClientRequestProto(request))
                         .build();
         try {
-            PeerConnection connection = connections.to(request.getServerId());
-            return connection
-                    .send(request.getCallId(), message)
-                    .orTimeout(RpcChannels.RPC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .exceptionallyCompose(failure -> closeIfLate(connection, failure))
+            return connections
+                    .to(request.getServerId())
+                    .send(request.getCallId(), message, RpcChannels.RPC_TIMEOUT)
                     .thenCompose(PeerLink::toReply);
         } catch (IOException unreachable) {
             return CompletableFuture.failedFuture(unreachable);
         }
-    }
-
-    private static <T> CompletableFuture<T> closeIfLate(
-            PeerConnection connection, Throwable failure) {
-        if (failure instanceof TimeoutException) {
-            connection.close();
-            return CompletableFuture.failedFuture(new TimeoutIOException("no answer in time"));
-        }
-        return CompletableFuture.failedFuture(failure);
     }
 
     /** Fails if the node is not a leader that is ready. */

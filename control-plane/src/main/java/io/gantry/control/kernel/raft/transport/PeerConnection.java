@@ -2,15 +2,19 @@ package io.gantry.control.kernel.raft.transport;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.ratis.netty.NettyRpcProxy;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerReplyProto;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.thirdparty.io.netty.bootstrap.Bootstrap;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelFuture;
@@ -33,6 +37,9 @@ public final class PeerConnection implements Closeable {
     private final RaftPeer peer;
     private final ChannelTls tls;
     private final Channel channel;
+
+    /** The channel itself closes later, on its event loop. */
+    private volatile boolean closed;
 
     /** Used on the channel's event loop only. */
     private final Deque<Call> pending = new ArrayDeque<>();
@@ -65,19 +72,36 @@ public final class PeerConnection implements Closeable {
 
     /** False once the connection has ended, or the TLS mode asks for another kind. */
     boolean isUsable() {
-        return channel.isActive() && tls.matchesMode(channel);
+        return !closed && channel.isActive() && tls.matchesMode(channel);
     }
 
-    /** Completes with the reply, or with an {@link IOException} of the peer or the connection. */
+    /**
+     * Completes with the reply, or with an {@link IOException} of the peer or the connection. A
+     * timeout closes the connection, even if the caller no longer waits: Ratis interrupts a vote
+     * request long before its timeout, and a candidate must not keep a silent connection.
+     */
     public CompletableFuture<RaftNettyServerReplyProto> send(
-            long callId, RaftNettyServerRequestProto request) {
+            long callId, RaftNettyServerRequestProto request, Duration timeout) {
         var call = new Call(callId, new CompletableFuture<>());
         try {
             channel.eventLoop().execute(() -> write(call, request));
         } catch (RejectedExecutionException stopped) {
             call.reply().completeExceptionally(closed(stopped));
         }
-        return call.reply();
+        return call.reply()
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> closeOnTimeout(failure, timeout));
+    }
+
+    private <T> CompletableFuture<T> closeOnTimeout(Throwable failure, Duration timeout) {
+        if (!(failure instanceof TimeoutException)) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        close();
+        return CompletableFuture.failedFuture(
+                new TimeoutIOException(
+                        "%s did not reply in %d ms".formatted(peer.getId(), timeout.toMillis()),
+                        failure));
     }
 
     private void write(Call call, RaftNettyServerRequestProto request) {
@@ -129,6 +153,7 @@ public final class PeerConnection implements Closeable {
 
     @Override
     public void close() {
+        closed = true;
         channel.close();
     }
 

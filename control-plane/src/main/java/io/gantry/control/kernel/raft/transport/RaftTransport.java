@@ -2,9 +2,9 @@ package io.gantry.control.kernel.raft.transport;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.ratis.netty.NettyConfigKeys;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -18,7 +18,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerReplyProto;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpcWithProxy;
@@ -132,27 +131,12 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
             RaftRpcRequestProto header, RaftNettyServerRequestProto.Builder request)
             throws IOException {
         RaftPeerId peer = RaftPeerId.valueOf(header.getReplyId());
-        long millis = RpcChannels.RPC_TIMEOUT.toMillis() + header.getTimeoutMs();
-        PeerConnection connection = getProxies().to(peer);
-        var reply = connection.send(header.getCallId(), request.build());
+        Duration timeout = RpcChannels.RPC_TIMEOUT.plusMillis(header.getTimeoutMs());
         try {
-            return reply.get(millis, TimeUnit.MILLISECONDS);
+            return getProxies().to(peer).send(header.getCallId(), request.build(), timeout).get();
         } catch (ExecutionException failed) {
             throw IOUtils.toIOException(failed);
-        } catch (TimeoutException late) {
-            getProxies().resetProxy(peer);
-            throw new TimeoutIOException(peer + " did not reply in " + millis + " ms", late);
         } catch (InterruptedException interrupted) {
-            // Ratis interrupts a vote request long before its timeout. Without this, a candidate
-            // would use a silent connection forever.
-            var _ =
-                    reply.orTimeout(millis, TimeUnit.MILLISECONDS)
-                            .whenComplete(
-                                    (_, failure) -> {
-                                        if (failure instanceof TimeoutException) {
-                                            connection.close();
-                                        }
-                                    });
             Thread.currentThread().interrupt();
             throw IOUtils.toInterruptedIOException("calling " + peer, interrupted);
         }
