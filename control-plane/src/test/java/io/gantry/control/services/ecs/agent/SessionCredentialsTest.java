@@ -1,0 +1,225 @@
+package io.gantry.control.services.ecs.agent;
+
+import static java.time.temporal.ChronoUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.acs.AcsMessage.IAMRoleCredentialsAckRequest;
+import io.gantry.common.acs.AcsMessage.IAMRoleCredentialsMessage;
+import io.gantry.common.acs.AcsMessage.PayloadMessage;
+import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.AcsTask.RoleCredentials;
+import io.gantry.common.check.Check;
+import io.gantry.common.model.Resources;
+import io.gantry.common.model.TaskId;
+import io.gantry.common.wire.AssumedRole;
+import io.gantry.common.wire.SigV4;
+import io.gantry.control.aws.auth.Callers;
+import io.gantry.control.aws.auth.RoleKeys;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.RootKeys;
+import io.gantry.control.services.ecs.core.command.DefinitionCommand;
+import io.gantry.control.services.ecs.core.command.EcsReply;
+import io.gantry.control.services.ecs.core.command.TaskCommand;
+import io.gantry.control.services.ecs.core.state.Footprint;
+import io.gantry.control.services.ecs.core.state.Task.Status;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ecs.model.TaskDefinition;
+import software.amazon.awssdk.services.ecs.model.TaskOverride;
+
+class SessionCredentialsTest extends SessionFixture {
+    private static final String ROLE = "arn:aws:iam::123456789012:role/app";
+
+    /** A definition with a role for its tasks and one for the agent. */
+    @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
+    private TaskDefinitionKey withRoles() {
+        var app =
+                TaskDefinition.builder()
+                        .family("roles")
+                        .taskRoleArn(ROLE)
+                        .executionRoleArn("pull")
+                        .containerDefinitions(c -> c.name("main").image("busybox").memory(128))
+                        .build();
+        var small = new Footprint(new Resources(256, 128), List.of(), List.of());
+        var reply =
+                world.log.apply(
+                        new DefinitionCommand.RegisterTaskDefinition(app, List.of(), small));
+        return ((EcsReply.Registered) reply.reply()).key();
+    }
+
+    private List<IAMRoleCredentialsMessage> pushes() {
+        return agent.all(IAMRoleCredentialsMessage.class);
+    }
+
+    private SigV4.Key key(RoleCredentials credentials) {
+        return Check.present(
+                RoleKeys.of(Check.present(world.log.ecs().realm(), "realm"))
+                        .find(
+                                Check.present(credentials.accessKeyId(), "id"),
+                                credentials.sessionToken(),
+                                world.time.now()),
+                "key");
+    }
+
+    @Test
+    void aTaskWithRolesIsToldWithItsCredentials() {
+        open();
+        TaskId task = world.run(worker, withRoles(), null);
+        world.time.settle();
+        AcsTask told = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
+        RoleCredentials application = Check.present(told.roleCredentials(), "application");
+        RoleCredentials execution = Check.present(told.executionRoleCredentials(), "execution");
+        assertThat(application.roleArn()).isEqualTo(ROLE);
+        assertThat(execution.roleArn()).isEqualTo("arn:aws:iam::123456789012:role/pull");
+        assertThat(application.credentialsId()).isNotEqualTo(execution.credentialsId());
+        assertThat(Instant.parse(Check.present(application.expiration(), "expiration")))
+                .isEqualTo(world.time.now().plus(RoleKeys.LIFETIME).truncatedTo(SECONDS));
+        assertThat(key(application).role())
+                .isEqualTo(
+                        new AssumedRole(
+                                ROLE,
+                                "arn:aws:ecs:us-east-1:123456789012:task/demo/" + task,
+                                true));
+        assertThat(pushes()).isEmpty();
+    }
+
+    @Test
+    void rolesNamedForARunReplaceThoseOfTheDefinition() {
+        open();
+        var overrides = TaskOverride.builder().taskRoleArn("other").executionRoleArn("x").build();
+        world.run(worker, withRoles(), overrides);
+        world.time.settle();
+        AcsTask told = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
+        assertThat(told.roleCredentials())
+                .extracting(RoleCredentials::roleArn)
+                .isEqualTo("arn:aws:iam::123456789012:role/other");
+        assertThat(told.executionRoleCredentials())
+                .extracting(RoleCredentials::roleArn)
+                .isEqualTo("arn:aws:iam::123456789012:role/x");
+    }
+
+    @Test
+    void aNewSessionGetsTheCredentialsOfWhatRunsUnderTheirOldIds() {
+        open();
+        TaskId task = world.run(worker, withRoles(), null);
+        world.time.settle();
+        world.run(worker);
+        world.time.settle();
+        world.observe(task, Status.RUNNING);
+        AcsTask told = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
+        agent.received.clear();
+        open();
+        assertThat(pushes())
+                .extracting(IAMRoleCredentialsMessage::roleType)
+                .containsExactly("TaskApplication", "TaskExecution");
+        assertThat(pushes())
+                .allSatisfy(push -> assertThat(push.taskArn()).isEqualTo(told.arn()))
+                .extracting(push -> push.roleCredentials().credentialsId())
+                .containsExactly(
+                        Check.present(told.roleCredentials(), "application").credentialsId(),
+                        Check.present(told.executionRoleCredentials(), "execution")
+                                .credentialsId());
+    }
+
+    @Test
+    void credentialsAreRefreshedWellBeforeTheyExpireAndNotSooner() {
+        WorkerSession session = open();
+        TaskId task = world.run(worker, withRoles(), null);
+        world.time.settle();
+        world.observe(task, Status.RUNNING);
+        live(session, CredentialPushes.REFRESH.minusMinutes(1));
+        assertThat(pushes()).isEmpty();
+        live(session, Duration.ofMinutes(2));
+        assertThat(pushes()).hasSize(2);
+        Duration left =
+                Duration.between(
+                        world.time.now(),
+                        Instant.parse(
+                                Check.present(
+                                        pushes().getFirst().roleCredentials().expiration(),
+                                        "expiration")));
+        assertThat(left).isGreaterThan(RoleKeys.LIFETIME.minusMinutes(3));
+        world.log.apply(new TaskCommand.StopTask(task, "UserInitiated", "enough"));
+        world.observe(task, Status.STOPPED);
+        live(session, RoleKeys.LIFETIME);
+        assertThat(pushes()).hasSize(2);
+    }
+
+    @Test
+    void rotatingTheRootKeyReplacesCredentialsAtOnceUnderTheirOldIds() {
+        world.log.apply(new Command.RaiseLevel(2));
+        open();
+        world.run(worker, withRoles(), null);
+        world.time.settle();
+        AcsTask told = agent.all(PayloadMessage.class).getFirst().tasks().getFirst();
+        RoleCredentials old = told.roleCredentials();
+        var callers = new Callers(world.log, world.time, List.of());
+        String rootId = world.log.state().realm().rootKey().id();
+
+        for (String next : List.of("AKIASECOND", "AKIATHIRD")) {
+            agent.received.clear();
+            var key = new InstallationIdentity.AccessKey(next, "secret of " + next);
+            world.log.apply(new RootKeys.Rotate(rootId, key, 10_000));
+            rootId = next;
+            world.time.settle();
+            assertThat(pushes())
+                    .extracting(push -> push.roleCredentials().credentialsId())
+                    .containsExactly(
+                            old.credentialsId(), told.executionRoleCredentials().credentialsId());
+        }
+
+        RoleCredentials fresh = pushes().getFirst().roleCredentials();
+        assertThat(callers.find(old.accessKeyId(), old.sessionToken())).isNotNull();
+        assertThat(callers.find("AKIASECOND", null)).isNotNull();
+        world.time.advance(Duration.ofSeconds(10));
+        assertThat(callers.find(old.accessKeyId(), old.sessionToken())).isNull();
+        assertThat(callers.find("AKIASECOND", null)).isNull();
+        assertThat(callers.find(fresh.accessKeyId(), fresh.sessionToken()).secret())
+                .isEqualTo(fresh.secretAccessKey());
+    }
+
+    @Test
+    void aSessionOfTheOldRootKeyEndsBeforeItGetsNewCredentials() {
+        world.log.apply(new Command.RaiseLevel(2));
+        InstallationIdentity identity = world.log.state().realm();
+        String rootId = identity.rootKey().id();
+        sessions.open(identity.home(), worker, world.connect(worker), rootId, agent);
+        world.run(worker, withRoles(), null);
+        world.time.settle();
+        assertThat(agent.closed).isFalse();
+
+        var key = new InstallationIdentity.AccessKey("AKIASECOND", "second secret");
+        world.log.apply(new RootKeys.Rotate(rootId, key, 0));
+        world.time.settle();
+
+        assertThat(agent.closed).isTrue();
+        assertThat(pushes()).isEmpty();
+    }
+
+    @Test
+    void credentialsWaitForRoomInTheSocket() {
+        world.connect(worker);
+        TaskId task = world.run(worker, withRoles(), null);
+        world.observe(task, Status.RUNNING);
+        agent.writable = false;
+        WorkerSession session = open();
+        assertThat(pushes()).isEmpty();
+        agent.writable = true;
+        session.look();
+        assertThat(pushes()).hasSize(2);
+    }
+
+    /** The agent says no more than that it has stored what it was sent. */
+    private void live(WorkerSession session, Duration duration) {
+        long steps = duration.dividedBy(WorkerSession.HEARTBEAT);
+        for (long i = 0; i < steps; i++) {
+            world.time.advance(WorkerSession.HEARTBEAT);
+            session.received(new IAMRoleCredentialsAckRequest("x", null, "y"));
+        }
+        assertThat(agent.closed).isFalse();
+    }
+}
