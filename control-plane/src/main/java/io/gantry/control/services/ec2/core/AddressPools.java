@@ -3,6 +3,8 @@ package io.gantry.control.services.ec2.core;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.View;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds free addresses. A search continues after the last allocation, which delays reuse. */
@@ -35,7 +37,15 @@ public final class AddressPools {
 
     /** The next free address of a subnet; null if it is full. */
     public static @Nullable Long nextPrivate(View view, String subnetId, Cidr range) {
-        return next(
+        return freePrivate(view, subnetId, range).findFirst().orElse(null);
+    }
+
+    static @Nullable Long nextPublic(View view, Cidr range) {
+        return freePublic(view, range).findFirst().orElse(null);
+    }
+
+    static Stream<Long> freePrivate(View view, String subnetId, Cidr range) {
+        return free(
                 range.first() + RESERVED_PER_SUBNET - 1,
                 range.last() - 1,
                 view.get(PRIVATE_CURSORS, subnetId),
@@ -45,24 +55,21 @@ public final class AddressPools {
     }
 
     /** Leaves out the addresses of the network, of its gateway, and for broadcast. */
-    static @Nullable Long nextPublic(View view, Cidr range) {
-        return next(
+    static Stream<Long> freePublic(View view, Cidr range) {
+        return free(
                 range.first() + 2,
                 range.last() - 1,
                 view.get(PUBLIC_CURSORS, range.toString()),
                 address -> view.get(PUBLIC, address) == null);
     }
 
-    private static @Nullable Long next(
-            long first, long last, @Nullable Cursor cursor, Predicate<String> free) {
+    private static Stream<Long> free(
+            long first, long last, @Nullable Cursor cursor, Predicate<String> isFree) {
         long size = last - first + 1;
         long start = cursor == null ? 0 : cursor.address() - first + 1;
-        for (long step = 0; step < size; step++) {
-            long address = first + (start + step) % size;
-            if (free.test(Cidr.format(address))) {
-                return address;
-            }
-        }
-        return null;
+        return LongStream.range(0, size)
+                .map(step -> first + (start + step) % size)
+                .filter(address -> isFree.test(Cidr.format(address)))
+                .boxed();
     }
 }

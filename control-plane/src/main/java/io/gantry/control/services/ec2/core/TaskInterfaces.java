@@ -139,6 +139,22 @@ public final class TaskInterfaces {
                 && (range == null || AddressPools.nextPublic(view, range) != null);
     }
 
+    /** How many addresses of a subnet are free, up to a limit. */
+    public static long countPrivate(View view, String subnetId, int limit) {
+        Resource<Subnet> subnet = SUBNETS.find(DefaultVpc.include(view), subnetId);
+        return subnet == null
+                ? 0
+                : AddressPools.freePrivate(view, subnetId, Cidr.of(subnet.model().cidrBlock()))
+                        .limit(limit)
+                        .count();
+    }
+
+    /** The same for a public range; an invalid one limits nothing, as in {@link #attach}. */
+    public static long countPublic(View view, String publicRange, int limit) {
+        Cidr range = Cidr.parse(publicRange);
+        return range == null ? limit : AddressPools.freePublic(view, range).limit(limit).count();
+    }
+
     /** A new row, whose references prevent the deletion of the subnet and the groups. */
     public static Resource<TaskInterface> rowOf(TaskInterface created) {
         var references =

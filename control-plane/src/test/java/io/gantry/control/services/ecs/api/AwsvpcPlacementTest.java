@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.control.services.ec2.core.Ec2State;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.Failure;
 import software.amazon.awssdk.services.ecs.model.RunTaskResponse;
@@ -11,6 +12,9 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.Task;
 
 class AwsvpcPlacementTest extends AwsvpcFixture {
+    private static final Tag HIGH_PRIORITY =
+            Tag.builder().key("gantry:priority").value("90").build();
+
     @Test
     void aWorkerWithoutAwsvpcGetsNoTask() {
         office.worker("demo", "ecs.capability.task-eni");
@@ -113,7 +117,6 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
                 r -> r.cluster("demo").serviceName("low").taskDefinition(low).desiredCount(4));
         Life.of(office, 1);
         // The free memory holds 32 of its tasks, and the subnet 11.
-        Tag priority = Tag.builder().key("gantry:priority").value("90").build();
         ecs.createService(
                 r ->
                         r.cluster("demo")
@@ -121,7 +124,7 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
                                 .taskDefinition("web")
                                 .desiredCount(40)
                                 .networkConfiguration(in(A))
-                                .tags(priority));
+                                .tags(HIGH_PRIORITY));
         Life.of(office, 1);
         ecs.updateService(r -> r.cluster("demo").service("low").desiredCount(6));
         Life.of(office, 1);
@@ -129,6 +132,44 @@ class AwsvpcPlacementTest extends AwsvpcFixture {
         assertThat(ecs.describeServices(r -> r.cluster("demo").services("web", "low")).services())
                 .extracting(each -> each.runningCount())
                 .containsExactly(11, 6);
+    }
+
+    @Test
+    void runTaskPreemptsOnlyForTasksThatCanGetAnAddress() {
+        leaveOneAddressAndNoMemory();
+        run(3, in(A), HIGH_PRIORITY);
+        assertThat(stoppedTasks()).hasSize(1);
+    }
+
+    @Test
+    void aServicePreemptsOnlyForTasksThatCanGetAnAddress() {
+        leaveOneAddressAndNoMemory();
+        ecs.createService(
+                r ->
+                        r.cluster("demo")
+                                .serviceName("web")
+                                .taskDefinition("web")
+                                .desiredCount(3)
+                                .networkConfiguration(in(A))
+                                .tags(HIGH_PRIORITY));
+        Life.of(office, 3);
+        assertThat(service().runningCount()).isEqualTo(1);
+        assertThat(stoppedTasks()).hasSize(1);
+    }
+
+    /** Afterwards, each further task of {@code web} needs the memory of one preemptible task. */
+    private void leaveOneAddressAndNoMemory() {
+        worker("us-east-1a");
+        assertThat(run(10, in(A), HIGH_PRIORITY).tasks()).hasSize(10);
+        String low = office.definition("low");
+        assertThat(ecs.runTask(r -> r.cluster("demo").taskDefinition(low).count(6)).tasks())
+                .hasSize(6);
+        Life.of(office, 1);
+        register(c -> c.memory(128));
+    }
+
+    private List<String> stoppedTasks() {
+        return ecs.listTasks(r -> r.cluster("demo").desiredStatus("STOPPED")).taskArns();
     }
 
     @Test

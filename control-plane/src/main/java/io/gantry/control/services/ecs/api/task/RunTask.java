@@ -103,7 +103,7 @@ final class RunTask {
         while (rounds < MOST_ROUNDS && starting.count() < count) {
             int missing = count - starting.count();
             SplitPlan plan = plan(state, missing);
-            room.make(state, plan.shortages());
+            room.make(state, plan);
             if (plan.places().isEmpty() && !mayWait()) {
                 if (!room.await()) {
                     break;

@@ -6,6 +6,7 @@ import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Launch;
 import io.gantry.control.services.ecs.core.schedule.Demand;
 import io.gantry.control.services.ecs.core.schedule.Preemption;
+import io.gantry.control.services.ecs.core.schedule.SplitPlan;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.List;
 
@@ -33,8 +34,10 @@ final class RunTaskPreemption {
     }
 
     /** Has less important tasks stopped, if there are any, for what found no room. */
-    void make(ClusterState state, List<Demand> shortages) {
-        Preemption preemption = Preemption.plan(state, shortages, 0, context.random());
+    void make(ClusterState state, SplitPlan plan) {
+        List<Demand> shortages = plan.shortages();
+        Preemption preemption =
+                Preemption.plan(state, shortages, plan.places(), 0, context.random());
         made = preemption.helped() > 0;
         if (!preemption.evictions().isEmpty()) {
             int count = shortages.stream().mapToInt(Demand::count).sum();

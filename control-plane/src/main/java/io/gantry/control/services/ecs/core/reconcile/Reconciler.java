@@ -196,12 +196,9 @@ public final class Reconciler {
         if (plan.shortages().isEmpty()) {
             return Preemption.NONE;
         }
-        if (!plan.places().isEmpty() && plan.shortages().getFirst().footprint().network() != null) {
-            // These starts may use up the subnet's addresses, which only the next step can tell.
-            return Preemption.NONE;
-        }
         long soon = state.aliveOf(service.key()).filter(task -> !task.wanted()).count();
-        return Preemption.plan(state, plan.shortages(), Math.toIntExact(soon), random);
+        return Preemption.plan(
+                state, plan.shortages(), plan.places(), Math.toIntExact(soon), random);
     }
 
     private List<Start> starts(

@@ -47,16 +47,22 @@ public record Preemption(List<Eviction> evictions, int waiting) {
     /**
      * A proposal for tasks that have found no room, one demand after the other.
      *
+     * @param planned where the other tasks of the group are about to start
      * @param soon how many will have room without it, as others of their group are about to stop
      */
     public static Preemption plan(
-            ClusterState state, List<Demand> shortages, int soon, RandomGenerator random) {
+            ClusterState state,
+            List<Demand> shortages,
+            List<SplitPlan.Place> planned,
+            int soon,
+            RandomGenerator random) {
         if (shortages.isEmpty()) {
             return NONE;
         }
         Demand first = shortages.getFirst();
         int waiting = Claims.of(state, first.cluster(), first.group());
         int left = MOST_AT_ONCE;
+        var addresses = new AddressBudget(state, first, planned, waiting + left);
         int covered = waiting + soon;
         var evictions = new ArrayList<Eviction>();
         for (Demand demand : shortages) {
@@ -64,7 +70,11 @@ public record Preemption(List<Eviction> evictions, int waiting) {
             covered = Math.max(0, covered - demand.count());
             if (needed > 0) {
                 List<Eviction> more =
-                        new Search(state, demand, new SplittableRandom(random.nextLong()))
+                        new Search(
+                                        state,
+                                        demand,
+                                        addresses,
+                                        new SplittableRandom(random.nextLong()))
                                 .find(needed);
                 evictions.addAll(more);
                 left -= more.size();
@@ -107,16 +117,18 @@ public record Preemption(List<Eviction> evictions, int waiting) {
         private final Demand demand;
         private final Constraints constraints;
         private final SubnetSelector subnets;
+        private final AddressBudget addresses;
         private final Function<Worker, @Nullable Reason> volumes;
         private final List<DaemonNeed> daemons;
         private final RandomGenerator random;
         private final Map<String, Integer> importance = new HashMap<>();
 
-        Search(ClusterState state, Demand demand, RandomGenerator random) {
+        Search(ClusterState state, Demand demand, AddressBudget addresses, RandomGenerator random) {
             this.state = state;
             this.demand = demand;
             this.constraints = Constraints.of(demand.constraints());
             this.subnets = SubnetSelector.of(state, demand);
+            this.addresses = addresses;
             this.volumes = Filter.volumes(state, demand);
             this.daemons = DaemonNeed.in(state, demand.cluster());
             this.random = random;
@@ -187,6 +199,9 @@ public record Preemption(List<Eviction> evictions, int waiting) {
             var evictions = new ArrayList<Eviction>();
             while (evictions.size() < count && !benches.isEmpty()) {
                 Bench best = benches.remove();
+                if (!addresses.take(demand, subnets, best.worker)) {
+                    continue;
+                }
                 evictions.add(best.evict());
                 if (best.look()) {
                     benches.add(best);
