@@ -151,7 +151,7 @@ class LeadershipTransferTest {
             int leader = nodes.leader();
             RaftNode left = nodes.node(leader);
             nodes.numbers().stream().filter(number -> number != leader).forEach(nodes::crash);
-            Awaiting.until("nobody leads", () -> !left.role().leading());
+            Awaiting.until("it knows no leader", () -> left.role().leader().isEmpty());
             assertThatThrownBy(() -> left.handover().transfer(null))
                     .isInstanceOf(LogUnavailable.class)
                     .hasMessageContaining("no quorum (no node leads)");

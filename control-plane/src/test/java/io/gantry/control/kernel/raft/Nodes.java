@@ -12,15 +12,23 @@ import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A group in this process. Nodes are numbered from 1. */
 public final class Nodes implements AutoCloseable {
+    /**
+     * Tests expect a leader to stay until they stop it. With the timeouts of production, a leader
+     * is replaced whenever other tests keep it from the processor for 150 ms.
+     */
+    private static final Timing TEST_TIMING =
+            new Timing(Duration.ofMillis(700), Duration.ofMillis(1_000), Timing.LAN.submit());
 
     private final Path directory;
     private final List<Peer> peers;
@@ -29,7 +37,7 @@ public final class Nodes implements AutoCloseable {
     private final Map<Integer, Release> releases = new ConcurrentSkipListMap<>();
     private final Map<Integer, RaftNode> running = new ConcurrentSkipListMap<>();
     private final Map<Integer, NodeTls> identities = new ConcurrentSkipListMap<>();
-    private Timing timing = Timing.LAN;
+    private Timing timing = TEST_TIMING;
 
     Nodes(Path directory, int count, Limits limits) {
         this(directory, count, count, limits);
@@ -159,13 +167,15 @@ public final class Nodes implements AutoCloseable {
 
     /** The leader, once there is one that may serve. */
     public int leader() {
+        var seen = new AtomicReference<List<Integer>>();
         try {
-            Awaiting.until("a leader is ready", () -> leading().size() == 1);
+            Awaiting.until(
+                    "a leader is ready", () -> seen.updateAndGet(_ -> leading()).size() == 1);
         } catch (AssertionError late) {
             running.forEach((number, node) -> late.addSuppressed(standing(number, node)));
             throw late;
         }
-        return leading().getFirst();
+        return seen.get().getFirst();
     }
 
     private static Throwable standing(int number, RaftNode node) {
