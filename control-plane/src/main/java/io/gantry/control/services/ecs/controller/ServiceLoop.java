@@ -14,13 +14,12 @@ import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.reconcile.ManagedPlan;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler.Look;
-import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
+import io.gantry.control.services.ecs.core.reconcile.StaleHealth;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ManagedDaemon;
 import io.gantry.control.services.ecs.core.state.Priority;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
-import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.transition.DirtyKeys;
 import java.time.Duration;
@@ -207,14 +206,12 @@ public final class ServiceLoop {
 
     private void look(ServiceKey key) {
         ClusterState state = ClusterState.of(replica.state());
-        if (state.aliveOf(key).anyMatch(task -> mayHaveRecovered(state, task))
-                && !lacksTasks(state, key)) {
-            remember(key, true, UNSEEN);
-            return;
-        }
+        boolean stale = StaleHealth.affects(state, key, reconnecting);
         if (key.isDaemon()) {
-            lacking.remove(key);
-            lookAtDaemon(state, state.managed().daemons().get(key));
+            remember(key, stale, UNSEEN);
+            if (!stale) {
+                lookAtDaemon(state, state.managed().daemons().get(key));
+            }
             return;
         }
         Service service = state.services().get(key);
@@ -223,7 +220,7 @@ public final class ServiceLoop {
             return;
         }
         Look found = Reconciler.look(underWay.ahead(state), service, ids, random);
-        CommitPlan plan = found.plan();
+        CommitPlan plan = stale ? StaleHealth.restrict(state, service, found.plan()) : found.plan();
         rest(service, plan == null ? LONG_REST : REST);
         crowded = plan != null && plan.complaint() != null && !underWay.isEmpty();
         if (crowded) {
@@ -231,26 +228,10 @@ public final class ServiceLoop {
             dirty.add(key);
             return;
         }
-        remember(key, found.missing() > 0, state.sequence());
+        remember(key, stale || found.missing() > 0, stale ? UNSEEN : state.sequence());
         if (plan != null) {
             submit(key, plan);
         }
-    }
-
-    private static boolean lacksTasks(ClusterState state, ServiceKey key) {
-        Service service = state.services().get(key);
-        return service != null
-                && state.aliveOf(key).filter(task -> task.wanted() && !task.lost()).count()
-                        < service.desiredCount();
-    }
-
-    /** Whether a task's failed health check may be older than an outage of the control plane. */
-    private boolean mayHaveRecovered(ClusterState state, Task task) {
-        Worker worker =
-                task.wanted() && ServiceTasks.isUnhealthy(task)
-                        ? state.workers().get(task.worker())
-                        : null;
-        return worker != null && reconnecting.test(worker);
     }
 
     private void lookAtDaemon(ClusterState state, @Nullable ManagedDaemon daemon) {

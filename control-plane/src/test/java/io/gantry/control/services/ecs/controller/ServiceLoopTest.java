@@ -69,7 +69,12 @@ class ServiceLoopTest {
 
         world.observe(tasks.getLast(), Status.STOPPED);
         pass(10_000);
-        assertThat(world.log.ecs().aliveOf(LARGE)).anyMatch(task -> !tasks.contains(task.id()));
+        assertThat(world.log.ecs().aliveOf(LARGE))
+                .hasSize(2)
+                .allMatch(Task::wanted)
+                .map(Task::id)
+                .contains(tasks.getFirst())
+                .doesNotContain(tasks.getLast());
     }
 
     @Test
