@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * No task is stopped or replaced only because the control plane was away, unless the {@link
@@ -96,8 +97,8 @@ public final class TasksOutliveOutages implements Invariant {
         boolean lost =
                 step.command() instanceof LoseWorker && !was.lost() && (now.lost() || !now.alive());
         unless(
-                !lost || workersHadFault(),
-                "task %s is lost, although only the control plane has failed",
+                !lost || hadFault(world.instance(now.worker())),
+                "task %s is lost, although its worker had no fault",
                 now.id());
     }
 
@@ -110,16 +111,8 @@ public final class TasksOutliveOutages implements Invariant {
                                 .anyMatch(fault -> fault.kind() == FaultKind.WORKER_DISK_FULL));
     }
 
-    private boolean workersHadFault() {
+    private boolean hadFault(@Nullable WorkerMachine machine) {
         long now = world.agenda().nowNanos() / 1_000_000;
-        return faults.stream()
-                .anyMatch(
-                        fault ->
-                                fault.kind().canSilenceWorkers()
-                                        && fault.atMillis() <= now
-                                        && now
-                                                <= fault.atMillis()
-                                                        + fault.forMillis()
-                                                        + AFTERMATH_MILLIS);
+        return machine != null && machine.wasSilencedAfter(now - AFTERMATH_MILLIS);
     }
 }

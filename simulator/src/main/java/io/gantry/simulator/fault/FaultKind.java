@@ -35,34 +35,5 @@ public enum FaultKind {
     /** All machines of a zone lose their power. */
     ZONE_LOST,
     /** Messages are late, lost or come twice. */
-    BAD_NETWORK;
-
-    /** Whether it can keep a worker from reaching a healthy control plane. */
-    public boolean canSilenceWorkers() {
-        return switch (this) {
-            case WORKER_KILLED,
-                    WORKER_WITHOUT_POWER,
-                    WORKER_PAUSED,
-                    WORKER_CUT_OFF,
-                    WORKER_DISK_FULL,
-                    ZONE_LOST,
-                    BAD_NETWORK ->
-                    true;
-            case NODE_KILLED,
-                    NODE_WITHOUT_POWER,
-                    ALL_NODES_WITHOUT_POWER,
-                    NODE_PAUSED,
-                    NODES_CUT_OFF,
-                    NODE_ONE_WAY,
-                    QUORUM_LOST,
-                    SLOW_DISK,
-                    ALL_DISKS_SLOW,
-                    FULL_DISK,
-                    NODE_CLOCK_WRONG,
-                    WORKER_CLOCK_WRONG,
-                    SLOW_ENGINE,
-                    CONTAINERS_KILLED ->
-                    false;
-        };
-    }
+    BAD_NETWORK
 }

@@ -62,15 +62,21 @@ public final class Troublemaker {
                         yield () -> node.host().skew(0);
                     }
                     case WORKER_KILLED ->
-                            stop(workers(random), WorkerMachine::kill, WorkerMachine::start);
+                            stop(
+                                    silenced(fault, workers(random)),
+                                    WorkerMachine::kill,
+                                    WorkerMachine::start);
                     case WORKER_WITHOUT_POWER ->
-                            stop(workers(random), WorkerMachine::losePower, WorkerMachine::start);
+                            stop(
+                                    silenced(fault, workers(random)),
+                                    WorkerMachine::losePower,
+                                    WorkerMachine::start);
                     case WORKER_PAUSED ->
                             stop(
-                                    workers(random),
+                                    silenced(fault, workers(random)),
                                     each -> each.pause(true),
                                     each -> each.pause(false));
-                    case WORKER_CUT_OFF -> cutWorkers(random);
+                    case WORKER_CUT_OFF -> cutWorkers(silenced(fault, workers(random)), random);
                     case WORKER_CLOCK_WRONG -> {
                         long skew = skew(random);
                         yield stop(
@@ -80,7 +86,7 @@ public final class Troublemaker {
                     }
                     case WORKER_DISK_FULL ->
                             stop(
-                                    workers(random),
+                                    silenced(fault, workers(random)),
                                     each -> each.fullDisk(true),
                                     each -> each.fullDisk(false));
                     case SLOW_ENGINE -> {
@@ -90,8 +96,14 @@ public final class Troublemaker {
                     }
                     case CONTAINERS_KILLED -> killContainers(random);
                     case ZONE_LOST ->
-                            stop(zone(random), WorkerMachine::losePower, WorkerMachine::start);
-                    case BAD_NETWORK -> badWeather(random);
+                            stop(
+                                    silenced(fault, zone(random)),
+                                    WorkerMachine::losePower,
+                                    WorkerMachine::start);
+                    case BAD_NETWORK -> {
+                        silenced(fault, List.copyOf(world.workers()));
+                        yield badWeather(random);
+                    }
                 };
         diary.accept(fault + " begins");
         world.agenda()
@@ -101,6 +113,12 @@ public final class Troublemaker {
                             diary.accept(fault + " ends");
                             mend.run();
                         });
+    }
+
+    /** Notes that a fault can keep these workers from reaching a healthy control plane. */
+    private static List<WorkerMachine> silenced(Fault fault, List<WorkerMachine> workers) {
+        workers.forEach(each -> each.silenceUntil(fault.atMillis() + fault.forMillis()));
+        return workers;
     }
 
     /** One of the nodes, and every other time the leader. */
@@ -218,8 +236,8 @@ public final class Troublemaker {
         return random.nextBoolean() ? cut(one, others, false) : cut(others, one, false);
     }
 
-    private Runnable cutWorkers(SplittableRandom random) {
-        List<String> workers = workers(random).stream().map(WorkerMachine::name).toList();
+    private Runnable cutWorkers(List<WorkerMachine> machines, SplittableRandom random) {
+        List<String> workers = machines.stream().map(WorkerMachine::name).toList();
         List<String> nodes =
                 world.group().ids().stream().filter(_ -> random.nextInt(3) > 0).toList();
         return random.nextInt(4) == 0

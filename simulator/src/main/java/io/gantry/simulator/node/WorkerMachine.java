@@ -44,6 +44,7 @@ public final class WorkerMachine {
     private final MemoryJournal journal;
     private @Nullable Life life;
     private boolean retired;
+    private long silencedUntilMillis = Long.MIN_VALUE;
 
     /** From one start of the worker to its end. */
     private record Life(Program program, WorkerLogic logic) {}
@@ -97,6 +98,15 @@ public final class WorkerMachine {
                         (container, runs) -> observer.container(host.name(), container, runs));
         lease = new Lease(world.agenda(), engine::kill);
         journal = new MemoryJournal("agent-" + host.name(), kind.cluster());
+    }
+
+    /** Records a fault that can keep this worker from reaching the nodes until a simulated time. */
+    public void silenceUntil(long millis) {
+        silencedUntilMillis = Math.max(silencedUntilMillis, millis);
+    }
+
+    public boolean wasSilencedAfter(long millis) {
+        return silencedUntilMillis >= millis;
     }
 
     public String name() {
