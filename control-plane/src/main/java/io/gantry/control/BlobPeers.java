@@ -18,7 +18,9 @@ import tools.jackson.databind.JsonNode;
 /** Moves blobs between the members. */
 final class BlobPeers {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final int NO_SUCH_BLOB_STATUS = 400;
+
+    /** Release 0.2.0 answers 400, also for a blob that it fails to read, which proves no loss. */
+    private static final int NO_SUCH_BLOB_STATUS = 410;
 
     private final PeerCalls calls;
     private final String self;
@@ -49,7 +51,7 @@ final class BlobPeers {
             byte[] content = request.has("probe") ? local.read(id, 0, 0) : local.read(id);
             return out -> out.write(content);
         } catch (NoSuchFileException missing) {
-            throw OperatorRefused.invalid("This node has no such blob.");
+            throw OperatorRefused.gone("This node has no such blob.");
         } catch (IOException failed) {
             throw OperatorRefused.unavailable("The blob cannot be read: " + failed.getMessage());
         }

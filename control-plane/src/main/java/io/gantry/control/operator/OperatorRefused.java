@@ -23,6 +23,11 @@ public final class OperatorRefused extends RuntimeException {
         return new OperatorRefused(409, "ConflictException", message);
     }
 
+    /** The data does not exist on this node. */
+    public static OperatorRefused gone(String message) {
+        return new OperatorRefused(410, "ResourceNotFoundException", message);
+    }
+
     /** Worth another try, here or at another node. */
     public static OperatorRefused unavailable(String message) {
         return new OperatorRefused(503, "ServerException", message);
