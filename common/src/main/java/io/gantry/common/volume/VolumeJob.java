@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param directory {@code FileSystemKey.directory()} of an EFS file system, or an entry directly in
  *     it
  * @param snapshotId restic's
+ * @param whenUnused whether a snapshot must wait until no task of the worker uses the volume
  */
 public record VolumeJob(
         String id,
@@ -19,12 +20,23 @@ public record VolumeJob(
         ResticRepository repository,
         @Nullable VolumeKey volume,
         @Nullable String directory,
-        @Nullable String snapshotId) {
+        @Nullable String snapshotId,
+        boolean whenUnused) {
 
     public VolumeJob {
         requireNonNull(id, "id");
         requireNonNull(kind, "kind");
         requireNonNull(repository, "repository");
+    }
+
+    public VolumeJob(
+            String id,
+            Kind kind,
+            ResticRepository repository,
+            @Nullable VolumeKey volume,
+            @Nullable String directory,
+            @Nullable String snapshotId) {
+        this(id, kind, repository, volume, directory, snapshotId, false);
     }
 
     /** See the factory methods. */
@@ -38,6 +50,11 @@ public record VolumeJob(
     /** Stores a crash-consistent copy of a volume of this worker, in use or not. */
     public static VolumeJob snapshotVolume(String id, ResticRepository to, VolumeKey volume) {
         return new VolumeJob(id, Kind.SNAPSHOT_VOLUME, to, volume, null, null);
+    }
+
+    /** Stores all writes to a volume, also those of a task that was given up and still runs. */
+    public static VolumeJob finalSnapshot(String id, ResticRepository to, VolumeKey volume) {
+        return new VolumeJob(id, Kind.SNAPSHOT_VOLUME, to, volume, null, null, true);
     }
 
     /** Stores a directory's files. A file system that was never used is empty. */

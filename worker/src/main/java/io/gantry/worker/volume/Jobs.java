@@ -34,13 +34,20 @@ final class Jobs {
     private static final Duration RESULT_RETENTION = Duration.ofHours(1);
 
     private final VolumeStore store;
+    private final Attachments attachments;
     private final Restic restic;
     private final DirectoryBackups directories;
     private final Operations<String> operations;
     private final Semaphore slots = new Semaphore(MAX_RUNNING, true);
 
-    Jobs(VolumeStore store, Restic restic, SharedDirectory shared, Runnable onChange) {
+    Jobs(
+            VolumeStore store,
+            Attachments attachments,
+            Restic restic,
+            SharedDirectory shared,
+            Runnable onChange) {
         this.store = store;
+        this.attachments = attachments;
         this.restic = restic;
         directories = new DirectoryBackups(shared, restic);
         operations = new Operations<>(onChange);
@@ -59,7 +66,7 @@ final class Jobs {
             statuses.add(status);
             if (status.state() == State.RUNNING) {
                 unfinished.add(job.id());
-                if (!running) {
+                if (!running && !awaitsTask(job)) {
                     operations.start(job.id(), () -> run(job));
                 }
             }
@@ -77,6 +84,11 @@ final class Jobs {
             }
         }
         return statuses;
+    }
+
+    private boolean awaitsTask(VolumeJob job) {
+        VolumeKey volume = job.volume();
+        return job.whenUnused() && volume != null && attachments.holder(volume) != null;
     }
 
     private JobStatus status(String id) throws IOException {

@@ -80,7 +80,7 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
         attachments = new Attachments(tasks);
         var restic = new Restic(endpoints, caFile, store);
         volumes = new VolumeReconciler(store, restic, attachments, changes::release);
-        jobs = new Jobs(store, restic, shared, changes::release);
+        jobs = new Jobs(store, attachments, restic, shared, changes::release);
         if (Files.exists(settings.directory())) {
             start();
         }

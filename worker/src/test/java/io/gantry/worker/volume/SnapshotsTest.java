@@ -69,6 +69,21 @@ final class SnapshotsTest {
                 new ResticSnapshot(REPOSITORY, snapshot.snapshotId()));
     }
 
+    @Test
+    void aFinalSnapshotHasTheLastWritesOfATaskThatWasStillRunning() throws Exception {
+        Path data = volumeWithData(worker, "ext4", 1);
+        var job = VolumeJob.finalSnapshot("snap-1", REPOSITORY, KEY);
+        // A snapshot that is requested later, and does not wait, has ended by then.
+        worker.send(List.of(), job, VolumeJob.snapshotVolume("snap-2", REPOSITORY, KEY));
+        worker.awaitJob("snap-2", each -> each.state() == SUCCEEDED);
+        shell(data, "echo last > late");
+        worker.stop("a");
+
+        JobStatus snapshot = worker.awaitJob("snap-1", each -> each.state() == SUCCEEDED);
+        worker.apply(from(snapshot, 512), AVAILABLE);
+        assertThat(shell(worker.start("b", COPY), "cat late")).isEqualTo("last");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"ext4", "xfs"})
     void aSnapshotUnderWritesRestoresLargerOnAnotherWorker(String type) throws Exception {

@@ -99,7 +99,12 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                             scope.state(), scope.region(), copy.volumeId(), scope.worker());
             if (repository != null
                     && (volume == null || volume.data().status() != Status.CREATING)) {
-                jobs.add(VolumeJob.snapshotVolume(snapshot.id(), repository, keyOf(copy)));
+                boolean isFinal =
+                        volume != null && snapshot.id().equals(volume.use().finalSnapshotId());
+                jobs.add(
+                        isFinal
+                                ? VolumeJob.finalSnapshot(snapshot.id(), repository, keyOf(copy))
+                                : VolumeJob.snapshotVolume(snapshot.id(), repository, keyOf(copy)));
             }
         }
         assignedGarbage(scope)
