@@ -20,9 +20,7 @@ public final class Fencing {
     /** Whether the tasks of a service or managed daemon are fenced. */
     public static boolean applies(View view, Policy policy, ServiceKey owner) {
         Service service = view.get(EcsTables.SERVICES, owner);
-        ManagedDaemon daemon = view.get(EcsTables.MANAGED_DAEMONS, owner);
-        List<Tag> tags =
-                service != null ? service.tags() : daemon != null ? daemon.tags() : List.of();
+        List<Tag> tags = tagsOf(view, owner);
         Cluster cluster = view.get(EcsTables.CLUSTERS, owner.cluster());
         String override = GantryTag.FENCING.in(tags, cluster);
         if (override != null) {
@@ -38,6 +36,26 @@ public final class Fencing {
         return !policy.selectiveFencing()
                 || (lostAfter != null && !lostAfter.equals("never"))
                 || (service != null && isSingleton(service));
+    }
+
+    /**
+     * Whether new tasks are never lost, and no tag decides on fencing. Running tasks still have the
+     * delay that they were placed with, so they keep their leases.
+     */
+    public static boolean keepsLeases(View view, Policy policy, ServiceKey owner) {
+        List<Tag> tags = tagsOf(view, owner);
+        Cluster cluster = view.get(EcsTables.CLUSTERS, owner.cluster());
+        String lostAfter = GantryTag.LOST_AFTER.in(tags, cluster);
+        return GantryTag.FENCING.in(tags, cluster) == null
+                && (lostAfter == null
+                        ? policy.lostAfterMillis() == DisconnectPolicy.NEVER
+                        : lostAfter.equals("never"));
+    }
+
+    private static List<Tag> tagsOf(View view, ServiceKey owner) {
+        Service service = view.get(EcsTables.SERVICES, owner);
+        ManagedDaemon daemon = view.get(EcsTables.MANAGED_DAEMONS, owner);
+        return service != null ? service.tags() : daemon != null ? daemon.tags() : List.of();
     }
 
     /** Whether a task with retries and these tags is fenced. */

@@ -122,19 +122,20 @@ final class FencingEdits {
 
     private void reconcile(ServiceKey owner) {
         boolean fenced = isFenced(owner);
+        boolean keepsLeases = Fencing.keepsLeases(edit.tx, edit.policy(), owner);
         edit.before
                 .aliveOf(owner)
                 .map(task -> edit.task(task.id()))
                 .filter(Task::alive)
-                .forEach(task -> reconcile(task, fenced));
+                .forEach(task -> reconcile(task, fenced, keepsLeases));
     }
 
-    private void reconcile(Task task, boolean fenced) {
+    private void reconcile(Task task, boolean fenced, boolean keepsLease) {
         var losses = new LossEdits(edit);
         DisconnectPolicy loss = task.loss();
         if (task.lost() && !losses.awaitsReplacement(task)) {
             losses.giveUp(task);
-        } else if (loss != null && loss.wantsLease() != fenced) {
+        } else if (loss != null && loss.wantsLease() != fenced && (fenced || !keepsLease)) {
             store(task, new DisconnectPolicy(loss.afterMillis(), true, fenced ? edit.sequence : 0));
             edit.touch(task);
         }

@@ -133,6 +133,19 @@ class FencingTest {
     }
 
     @Test
+    void tasksThatCanStillBeLostKeepTheirLeasesWhenTheDelayBecomesNever() {
+        upgrade(AUTO);
+        tag(Taggable.Kind.CLUSTER, Lab.CLUSTER, tags("lost-after=30s"));
+        create(2, 200, Map.of());
+
+        tag(Taggable.Kind.CLUSTER, Lab.CLUSTER, tags("lost-after=never"));
+        assertThat(crew.wanted()).hasSize(2).noneMatch(task -> task.loss().kept());
+
+        tag(Taggable.Kind.CLUSTER, Lab.CLUSTER, tags("fencing=off"));
+        assertThat(crew.wanted()).noneMatch(task -> task.loss().wantsLease());
+    }
+
+    @Test
     void aDaemonOnOneWorkerIsNotFenced() {
         upgrade(AUTO);
         lab.createService(
