@@ -188,8 +188,6 @@ class AwsvpcInterfaceTest extends AwsvpcFixture {
         assertThat(holdsAddress(task)).isTrue();
 
         ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(arn).force(true));
-        office.time.advance(Duration.ofHours(2));
-        office.submit(new Command.Tick());
         assertThat(holdsAddress(task)).isFalse();
     }
 

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
@@ -198,6 +199,10 @@ final class WorkerEdits {
                     edit.task(task.id()),
                     "UserInitiated",
                     "Container instance deregistration forced by user");
+        }
+        if (edit.tx.level() >= Policy.SELECTIVE_FENCING_LEVEL && edit.worker(worker).lost()) {
+            // The operator says that the machine will not return, so its addresses are free.
+            edit.before.tasksOn(worker).forEach(task -> tasks.fenced(edit.task(task.id())));
         }
     }
 
