@@ -1,12 +1,14 @@
 package io.gantry.control.services.autoscaling;
 
 import io.gantry.common.wire.Api;
+import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.autoscaling.api.GroupPermissions;
 import io.gantry.control.services.autoscaling.api.GroupReads;
 import io.gantry.control.services.autoscaling.api.GroupTags;
@@ -18,11 +20,19 @@ import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.MachineStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Serves EC2 Auto Scaling. */
 public record AutoScalingModule(
         NodeContext node, MachineProvider provider, MachineStatus.Source statuses)
         implements ServiceModule {
+    private static final Headroom.Kind MACHINES =
+            new Headroom.Kind(
+                    "machines",
+                    Headroom.Unit.COUNT,
+                    "the limit of machines",
+                    "raise max-machines, or check that the provider terminates machines");
+
     @Override
     public List<Api> apis() {
         var operations =
@@ -42,6 +52,14 @@ public record AutoScalingModule(
     @Override
     public Permissions permissions() {
         return GroupPermissions.declare();
+    }
+
+    @Override
+    public Stream<Headroom> headroom(State root) {
+        long used = AutoScalingState.countMachines(root);
+        return used == 0
+                ? Stream.empty()
+                : Stream.of(Headroom.ofLimit(MACHINES, "", used, provider.maxMachines()));
     }
 
     @Override

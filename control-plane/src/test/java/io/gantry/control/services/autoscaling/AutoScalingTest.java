@@ -151,6 +151,12 @@ final class AutoScalingTest {
             f.pass(5);
         }
         assertThat(f.group().instances()).hasSize(3);
+        assertThat(
+                        f.node.logic.modules().stream()
+                                .flatMap(each -> each.headroom(f.node.log.state())))
+                .filteredOn(each -> each.kind().label().equals("machines"))
+                .singleElement()
+                .satisfies(each -> assertThat(each.remaining()).isEqualTo(3));
 
         f.launchError = null;
         f.terminateError = null;

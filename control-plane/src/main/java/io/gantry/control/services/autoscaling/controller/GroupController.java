@@ -43,14 +43,7 @@ public final class GroupController implements RegionLoop.Step {
     @Override
     public CompletableFuture<?> run(RegionLoop.Scope scope) {
         long now = Math.max(scope.node().clock().now().toEpochMilli(), scope.state().nowMillis());
-        long total =
-                scope.node()
-                        .replica()
-                        .state()
-                        .everywhere()
-                        .flatMap(AutoScalingState::groups)
-                        .mapToLong(group -> group.machines().size())
-                        .sum();
+        long total = AutoScalingState.countMachines(scope.node().replica().state());
         var writes = new ArrayList<CompletableFuture<?>>();
         var known = new HashSet<String>();
         for (Resource<StoredGroup> row : GROUPS.list(scope.state(), "").toList()) {

@@ -4,6 +4,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Reply.Rejected;
 import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,5 +58,13 @@ public final class AutoScalingState {
                                 && !row.model().spec().autoScalingGroupARN().equals(nameOrArn))
                 ? null
                 : row.model();
+    }
+
+    /** Those of all accounts and regions. */
+    public static long countMachines(State root) {
+        return root.everywhere()
+                .flatMap(AutoScalingState::groups)
+                .mapToLong(group -> group.machines().size())
+                .sum();
     }
 }
