@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.agent;
 
+import io.gantry.common.model.Reasons;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -54,19 +55,25 @@ final class ImpairmentReporter {
 
     private static @Nullable SetImpairment change(Worker worker, PartHealth part, long nowMillis) {
         Impairment known = worker.impairment();
-        if (known == null) {
-            return part.status().equals("IMPAIRED")
-                    ? new SetImpairment(worker.id(), reason(part.reason()))
-                    : null;
-        }
         // This node's clock may be far behind the log's.
-        boolean held = Math.abs(nowMillis - known.sinceMillis()) < MIN_IMPAIRED_MILLIS;
-        return part.status().equals("OK") && !held ? new SetImpairment(worker.id(), null) : null;
+        if (known != null && Math.abs(nowMillis - known.sinceMillis()) < MIN_IMPAIRED_MILLIS) {
+            return null;
+        }
+        return switch (part.status()) {
+            case "OK" -> known == null ? null : new SetImpairment(worker.id(), null);
+            case "IMPAIRED" -> {
+                String reason = reason(part.reason());
+                yield known != null && known.reason().equals(reason)
+                        ? null
+                        : new SetImpairment(worker.id(), reason);
+            }
+            default -> null;
+        };
     }
 
     private static String reason(@Nullable String reported) {
         return reported == null || reported.isBlank()
                 ? "its container runtime fails the agent's health check"
-                : reported.substring(0, Math.min(reported.length(), MAX_REASON_LENGTH));
+                : Reasons.truncate(reported, MAX_REASON_LENGTH);
     }
 }

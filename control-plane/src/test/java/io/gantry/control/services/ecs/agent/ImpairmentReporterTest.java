@@ -25,7 +25,11 @@ class ImpairmentReporterTest {
 
     /** Without a reason, as Amazon's agent does. */
     private void report(String type, String status) {
-        var part = new InstanceStatus(type, status, null, null, null);
+        report(type, status, null);
+    }
+
+    private void report(String type, String status, String reason) {
+        var part = new InstanceStatus(type, status, reason, null, null);
         reporter.report(
                 world.log.state(),
                 world.log.ecs().realm().home(),
@@ -51,6 +55,14 @@ class ImpairmentReporterTest {
 
         report("ContainerRuntime", "OK");
         assertThat(worker().impaired()).isFalse();
+    }
+
+    @Test
+    void aChangedReasonIsStored() {
+        report("ContainerRuntime", "IMPAIRED", "no engine");
+        world.time.advance(Duration.ofMinutes(1));
+        report("ContainerRuntime", "IMPAIRED", "x".repeat(199) + "\uD83D\uDCBE");
+        assertThat(worker().impairment().reason()).isEqualTo("x".repeat(199));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.api.instance;
 
 import io.gantry.common.model.Arn;
+import io.gantry.common.model.Reasons;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.HttpRequest;
@@ -167,11 +168,7 @@ public final class Agents {
         if (told == null || told.isEmpty()) {
             return null;
         }
-        if (told.length() <= LONGEST_REASON) {
-            return told;
-        }
-        boolean split = Character.isHighSurrogate(told.charAt(LONGEST_REASON - 1));
-        return told.substring(0, split ? LONGEST_REASON - 1 : LONGEST_REASON);
+        return Reasons.truncate(told, LONGEST_REASON);
     }
 
     private static long millis(@Nullable Instant time) {

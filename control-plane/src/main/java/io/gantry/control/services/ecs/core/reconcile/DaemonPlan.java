@@ -168,7 +168,20 @@ final class DaemonPlan {
 
     private List<TaskId> stops() {
         var stops = new DaemonStops(census, wanted::contains, Daemons.busy(state));
-        return stops.tasks().filter(stops::allows).map(Task::id).toList();
+        return stops.tasks()
+                .filter(task -> !lacksSuccessor(task))
+                .filter(stops::allows)
+                .map(Task::id)
+                .toList();
+    }
+
+    /** A broken worker could not start another task in place of this one. */
+    private boolean lacksSuccessor(Task task) {
+        Worker worker = state.workers().get(task.worker());
+        return worker != null
+                && wanted.contains(worker.id())
+                && ServiceTasks.runs(task)
+                && (worker.impaired() || worker.excluded(state.nowMillis()));
     }
 
     private static @Nullable String complaint(@Nullable Refusal closest) {

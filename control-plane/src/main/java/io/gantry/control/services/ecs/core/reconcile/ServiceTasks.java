@@ -124,13 +124,12 @@ public record ServiceTasks(
     }
 
     /**
-     * An impaired worker may never confirm that a task has not started. Only a task that must not
-     * overlap its replacement is waited for.
+     * An impaired worker may never confirm a stop. Only a task that must not overlap its
+     * replacement is waited for.
      */
     private static boolean isAbandoned(Task task, Service service, @Nullable Worker worker) {
         return worker != null
                 && worker.impaired()
-                && task.last() == Status.PENDING
                 && service.maximum() > 1
                 && (task.loss() == null || !task.loss().wantsLease())
                 && task.footprint().volume() == null;

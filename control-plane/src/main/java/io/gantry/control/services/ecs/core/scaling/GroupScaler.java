@@ -81,8 +81,9 @@ public record GroupScaler(
         if (worker == null) {
             return new Host(machine.id(), machine.size().minus(daemons), List.of(), false);
         }
-        // A machine that was drained by hand takes no tasks, so another is needed beside it.
-        return worker.status() == Worker.Status.ACTIVE
+        // A machine that is broken or was drained by hand takes no tasks, so another is needed
+        // beside it.
+        return worker.status() == Worker.Status.ACTIVE && !worker.impaired() && !worker.failing()
                 ? new Host(machine.id(), worker.free(), worker.usedPorts(), isBusy(machine))
                 : new Host(machine.id(), Resources.NONE, List.of(), tasksWait || isBusy(machine));
     }

@@ -32,7 +32,7 @@ public final class Planner {
             return plan;
         }
         plan = search(state, demand, new Filter(state, demand), random);
-        if (hasOnlyFailingWorkers(state, plan)) {
+        if (hasOnlyFailingWorkers(state, demand, plan)) {
             return search(state, demand, new Filter(state, demand, true), random);
         }
         return plan;
@@ -46,15 +46,14 @@ public final class Planner {
     }
 
     /** Whether no worker but the excluded ones could run the tasks, even if it were empty. */
-    private static boolean hasOnlyFailingWorkers(ClusterState state, Plan plan) {
+    private static boolean hasOnlyFailingWorkers(ClusterState state, Demand demand, Plan plan) {
         return plan.places().isEmpty()
                 && plan.refusals().stream().anyMatch(each -> each.reason() == Reason.FAILING)
                 && plan.refusals().stream()
                         .filter(each -> each.reason().isLackOfRoom())
-                        .allMatch(
-                                each ->
-                                        Check.present(state.workers().get(each.worker()), each)
-                                                .failing());
+                        .map(each -> Check.present(state.workers().get(each.worker()), each))
+                        .filter(worker -> demand.footprint().resources().fitsIn(worker.total()))
+                        .allMatch(Worker::failing);
     }
 
     /**

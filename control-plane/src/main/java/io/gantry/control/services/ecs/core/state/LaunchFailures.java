@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.state;
 
+import io.gantry.common.model.Reasons;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Table;
 import java.util.ArrayList;
@@ -102,10 +103,13 @@ public record LaunchFailures(
                 .orElse(null);
     }
 
+    public static String errorOf(Task task) {
+        return Reasons.truncate(String.valueOf(task.stoppedReason()), MAX_ERROR_LENGTH);
+    }
+
     /** One more task has failed to start. */
     public LaunchFailures plus(Task task, long nowMillis) {
         OnWorker known = on(task.worker());
-        String error = String.valueOf(task.stoppedReason());
         var all = new ArrayList<>(workers);
         all.remove(known);
         all.add(
@@ -114,7 +118,7 @@ public record LaunchFailures(
                         known == null ? 1 : known.count() + 1,
                         known == null ? nowMillis : known.firstAtMillis(),
                         nowMillis,
-                        error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH))));
+                        errorOf(task)));
         List<OnWorker> kept = all.subList(Math.max(0, all.size() - MAX_WORKERS), all.size());
         return new LaunchFailures(key, cluster, group, kept, confirmed, nowMillis);
     }

@@ -10,6 +10,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Records that a worker is impaired, and frees services of the tasks that it cannot start. */
@@ -37,9 +38,15 @@ final class ImpairmentEdits {
             return Transaction.done();
         }
         String reason = set.reason();
-        if ((reason != null) != worker.impaired()) {
+        Impairment known = worker.impairment();
+        if (!Objects.equals(reason, known == null ? null : known.reason())) {
             Worker next =
-                    worker.with(reason == null ? null : new Impairment(reason, edit.nowMillis));
+                    worker.with(
+                            reason == null
+                                    ? null
+                                    : new Impairment(
+                                            reason,
+                                            known == null ? edit.nowMillis : known.sinceMillis()));
             edit.putWorker(next);
             changed(next);
         }

@@ -82,23 +82,27 @@ final class LaunchFailureEdits {
             boolean recent =
                     task.times().createdAt() - each.lastAtMillis() <= MAX_EVIDENCE_AGE_MILLIS;
             if (recent || !row.confirmed()) {
-                blame(each, recent && !row.confirmed() ? each.count() : 1);
+                blame(
+                        each.worker(),
+                        recent && !row.confirmed() ? each.count() : 1,
+                        each.lastError());
             }
         }
     }
 
-    private void blame(OnWorker failures, int count) {
-        Worker worker = edit.workerRows().get(failures.worker());
+    private void blame(WorkerId id, int count, String error) {
+        Worker worker = edit.workerRows().get(id);
         if (worker != null && !worker.impaired()) {
-            store(
-                    worker,
-                    FailedStarts.plus(
-                            worker.failedStarts(), count, failures.lastError(), edit.nowMillis));
+            store(worker, FailedStarts.plus(worker.failedStarts(), count, error, edit.nowMillis));
         }
     }
 
     private Verdict failed(Task task, Worker worker) {
         LaunchFailures known = edit.tx.get(LaunchFailures.TABLE, LaunchFailures.keyOf(task));
+        if ((known == null || !known.confirmed()) && startsOnlyElsewhere(task, worker)) {
+            blame(worker.id(), 1, LaunchFailures.errorOf(task));
+            return Verdict.NOT_COUNTED;
+        }
         if (known == null) {
             known = LaunchFailures.none(task);
             edit.due(KEPT_MILLIS, EcsDeadline.FORGET_LAUNCH_FAILURES, known.key());
@@ -113,6 +117,24 @@ final class LaunchFailureEdits {
             store(worker, starts.afterFailedTrial(edit.nowMillis));
         }
         return new Verdict(counted, repeated);
+    }
+
+    /**
+     * Whether other workers have already started a service's like tasks, and this one none. Older
+     * starts count only against a worker that has been blamed since its last success.
+     */
+    private boolean startsOnlyElsewhere(Task task, Worker worker) {
+        long since =
+                worker.failedStarts() == null
+                        ? task.times().createdAt() - MAX_EVIDENCE_AGE_MILLIS
+                        : 0;
+        List<WorkerId> starters =
+                siblings(task)
+                        .filter(each -> each.last() == Task.Status.RUNNING)
+                        .filter(each -> each.times().createdAt() >= since)
+                        .map(Task::worker)
+                        .toList();
+        return !starters.isEmpty() && !starters.contains(worker.id());
     }
 
     /** How many failures this one shows to be the tasks' own; 0 while that is open. */
@@ -145,11 +167,19 @@ final class LaunchFailureEdits {
     }
 
     private boolean isPendingElsewhere(Task task) {
-        return Stream.ofNullable(task.service())
-                .flatMap(edit.before::aliveOf)
-                .filter(each -> each.deployment() == task.deployment())
+        return siblings(task)
                 .filter(each -> each.last() == Task.Status.PENDING && each.wanted())
                 .anyMatch(each -> isAlternative(edit.worker(each.worker()), task));
+    }
+
+    /** The live tasks of the same deployment. */
+    private Stream<Task> siblings(Task task) {
+        ServiceKey service = task.service();
+        return service == null
+                ? Stream.empty()
+                : edit.before
+                        .aliveOf(service)
+                        .filter(each -> each.deployment() == task.deployment());
     }
 
     private boolean hasOtherWorker(Task task) {

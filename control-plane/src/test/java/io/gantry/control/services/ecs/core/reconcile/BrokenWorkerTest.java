@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.Audit;
@@ -12,6 +13,7 @@ import io.gantry.control.services.ecs.core.schedule.Demand;
 import io.gantry.control.services.ecs.core.schedule.Explanation;
 import io.gantry.control.services.ecs.core.schedule.Planner;
 import io.gantry.control.services.ecs.core.state.Deployment.Rollout;
+import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.LaunchFailures;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
@@ -261,6 +263,80 @@ class BrokenWorkerTest {
         seconds(30);
 
         assertThat(lab.service().primary().failed()).isZero();
+    }
+
+    @Test
+    void aWorkerThatFailsAfterAnotherHasStartedItsShareIsExcluded() {
+        WorkerId broken = failingWorker(10);
+        worker(3);
+        hanging.add(broken);
+        service(good, 6, _ -> {});
+        seconds(30);
+        hanging.clear();
+        seconds(200);
+
+        assertThat(lab.service().primary().failed()).isZero();
+        assertThat(why(broken)).anyMatch(text -> text.contains(ERROR));
+    }
+
+    @Test
+    void aRunningTaskThatAnImpairedWorkerCannotStopIsReplacedWithinTheMaximum() {
+        WorkerId impaired = worker(4);
+        lab.createService(good, 3, 50, 100);
+        seconds(45);
+        WorkerId healthy = worker(4);
+        hanging.add(impaired);
+        lab.apply(new SetImpairment(impaired, FULL));
+        lab.updateService(good, 3, true);
+        seconds(5);
+
+        assertThat(lab.machine(healthy).running()).isEqualTo(1);
+    }
+
+    @Test
+    void aDaemonUpdateLeavesTheTaskOfAnImpairedWorkerRunning() {
+        WorkerId impaired = worker(4);
+        WorkerId healthy = worker(4);
+        service(
+                good,
+                0,
+                spec ->
+                        spec.schedulingStrategy("DAEMON")
+                                .deploymentConfiguration(
+                                        d -> d.minimumHealthyPercent(0).maximumPercent(100)));
+        seconds(45);
+        lab.apply(new SetImpairment(impaired, FULL));
+        TaskDefinitionKey next = lab.definition("web", Lab.SMALL);
+        lab.updateService(next, 2, true);
+        seconds(100);
+        assertThat(lab.state().aliveOn(impaired))
+                .extracting(Task::taskDefinition)
+                .containsExactly(good);
+        assertThat(lab.state().aliveOn(healthy))
+                .extracting(Task::taskDefinition)
+                .containsExactly(next);
+
+        lab.apply(new SetImpairment(impaired, null));
+        seconds(5);
+        assertThat(lab.state().aliveOn(impaired))
+                .extracting(Task::taskDefinition)
+                .containsExactly(next);
+    }
+
+    @Test
+    void anExcludedWorkerIsUsedIfTheOthersAreTooSmall() {
+        WorkerId broken = failingWorker(10);
+        exclude(broken, worker(3));
+        var large =
+                new Demand(
+                        Lab.CLUSTER,
+                        new Footprint(new Resources(1_024, 512), List.of(), List.of()),
+                        1,
+                        "family:big",
+                        List.of(),
+                        List.of());
+
+        assertThat(Planner.plan(lab.state(), large, lab.random).places()).containsExactly(broken);
     }
 
     @Test
