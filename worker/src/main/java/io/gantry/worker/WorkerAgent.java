@@ -292,7 +292,7 @@ public final class WorkerAgent implements AutoCloseable {
         }
         List<FoundContainer> found = adopt(containers);
         if (balancers != null) {
-            balancers.restore();
+            balancers.restore(journal.state().runningInVpcs());
         }
         tasks.begin(found);
         new Tidying(tasks::state, containers, config.images().cleanup().interval(), loop).begin();

@@ -3,6 +3,8 @@ package io.gantry.worker.core;
 import io.gantry.common.table.SortedTable;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -91,5 +93,23 @@ public record AgentState(
         return known.settled()
                 ? new AgentState(tasks, open, ended.remove(Ended.of(known)))
                 : new AgentState(tasks, open.remove(taskArn), ended);
+    }
+
+    /** Whether the worker has a task, and has not removed its containers. */
+    public boolean has(String taskArn) {
+        LocalTask task = tasks().get(taskArn);
+        return task != null && !task.removed();
+    }
+
+    /** The ids of the {@code awsvpc} tasks that have containers and are to keep running. */
+    public Set<String> runningInVpcs() {
+        return open().values()
+                .filter(task -> !task.stopWanted() && "awsvpc".equals(task.spec().networkMode()))
+                .filter(
+                        task ->
+                                task.containers().stream()
+                                        .anyMatch(each -> each.runtimeId() != null))
+                .map(task -> task.arn().substring(task.arn().lastIndexOf('/') + 1))
+                .collect(Collectors.toSet());
     }
 }

@@ -9,6 +9,7 @@ import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.NodeReport;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
 import io.gantry.worker.dataplane.DataPlaneFiles.Status;
+import io.gantry.worker.fence.BootTime;
 import io.gantry.worker.logs.SpoolShipper;
 import io.gantry.worker.network.VpcNetworks;
 import io.gantry.worker.network.WiredNode;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -85,7 +87,10 @@ public final class BalancerHost implements AutoCloseable {
             SpoolShipper accessLogs) {
         this.accessLogs = accessLogs;
         processes = new Replacement(process);
-        stored = new StoredNetworks(process.files().directory().resolveSibling("networks.json"));
+        stored =
+                new StoredNetworks(
+                        process.files().directory().resolveSibling("networks.json"),
+                        BootTime.ofMachine().boot());
         this.networks = networks;
         this.reports = reports;
         this.traffic = traffic;
@@ -97,9 +102,13 @@ public final class BalancerHost implements AutoCloseable {
         return processes.current().files();
     }
 
-    /** Applies the state that an earlier worker received last; call it before the first update. */
-    public void restore() {
-        GantryNetworkMessage message = stored.read();
+    /**
+     * Applies the state that an earlier worker received last; call it before the first update.
+     *
+     * @param taskIds of the running {@code awsvpc} tasks
+     */
+    public void restore(Set<String> taskIds) {
+        GantryNetworkMessage message = stored.read(taskIds);
         if (message != null) {
             networks.serviceConnect().update(message.serviceConnect());
             networks.restore(message.vpcs(), message.dns());

@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
@@ -56,8 +57,32 @@ record DataPlaneFiles(Path directory) {
         }
     }
 
-    /** What the data plane writes. */
-    record Status(List<NodeReport> nodes) {}
+    /**
+     * What the data plane writes.
+     *
+     * @param failingTasks those whose Service Connect proxy does not work; 0.2.0 names none
+     */
+    record Status(List<NodeReport> nodes, List<String> failingTasks) {
+        static final Status NONE = new Status(List.of(), List.of());
+
+        Status {
+            failingTasks = Objects.requireNonNullElse(failingTasks, List.of());
+        }
+
+        /**
+         * The nodes and tasks that this process fails to serve, although {@code old} serves them.
+         */
+        List<String> regressionsFrom(Status old) {
+            return Stream.concat(
+                            old.healthyNodes().filter(id -> healthyNodes().noneMatch(id::equals)),
+                            failingTasks.stream().filter(task -> !old.failingTasks.contains(task)))
+                    .toList();
+        }
+
+        private Stream<String> healthyNodes() {
+            return nodes.stream().filter(node -> node.error() == null).map(NodeReport::id);
+        }
+    }
 
     boolean isAlternate() {
         return directory.endsWith(ALTERNATE);

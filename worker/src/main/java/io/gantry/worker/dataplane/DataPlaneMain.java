@@ -157,7 +157,10 @@ public final class DataPlaneMain {
         }
         clients.reconcile(desired.serviceConnect(), role);
         // Last, because a successor's status can retire the old process.
-        var status = new Status(served.values().stream().map(this::report).toList());
+        var status =
+                new Status(
+                        served.values().stream().map(this::report).toList(),
+                        clients.failingTasks());
         if (!status.equals(written) || !Files.exists(files.status())) {
             DataPlaneFiles.write(files.status(), status);
             written = status;

@@ -1,6 +1,6 @@
 package io.gantry.worker.dataplane;
 
-import io.gantry.common.traffic.NodeReport;
+import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
 import io.gantry.worker.dataplane.DataPlaneFiles.Status;
 import io.gantry.worker.network.WiredClient;
@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,28 +126,20 @@ final class Replacement {
         }
     }
 
-    /** Whether the successor serves each node that the old process serves without an error. */
     private boolean successorIsReady() throws IOException {
-        List<String> healthy = healthyNodes(current);
-        List<String> missing =
-                healthyNodes(previous).stream().filter(id -> !healthy.contains(id)).toList();
+        List<String> missing = statusOf(current).regressionsFrom(statusOf(previous));
         if (!missing.isEmpty()) {
             log.atWarn()
-                    .addKeyValue("nodes", missing)
+                    .addKeyValue("unserved", missing)
                     .addKeyValue("log", current.files().log())
                     .log("the new data plane is not ready, keeping the old one");
         }
         return missing.isEmpty();
     }
 
-    private static List<String> healthyNodes(DataPlaneProcess process) throws IOException {
-        Status status = DataPlaneFiles.read(process.files().status(), Status.class);
-        return status == null
-                ? List.of()
-                : status.nodes().stream()
-                        .filter(node -> node.error() == null)
-                        .map(NodeReport::id)
-                        .toList();
+    private static Status statusOf(DataPlaneProcess process) throws IOException {
+        return Objects.requireNonNullElse(
+                DataPlaneFiles.read(process.files().status(), Status.class), Status.NONE);
     }
 
     private void write(Desired old, Desired next) throws IOException {
@@ -165,7 +158,17 @@ final class Replacement {
             log.atWarn().log("the old data plane still has connections, closing them");
             return true;
         }
-        return !OpenConnections.exist(pid, namespaces(old));
+        return !servesUdp(old) && !OpenConnections.exist(pid, namespaces(old));
+    }
+
+    /** Connection tracking keeps UDP flows on the old process, and their end cannot be seen. */
+    private static boolean servesUdp(Desired desired) {
+        return desired.nodes().stream()
+                .flatMap(wired -> wired.node().config().listeners().stream())
+                .anyMatch(
+                        each ->
+                                each.protocol() == Protocol.UDP
+                                        || each.protocol() == Protocol.TCP_UDP);
     }
 
     private static List<Path> namespaces(Desired desired) {

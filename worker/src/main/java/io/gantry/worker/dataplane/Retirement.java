@@ -6,6 +6,7 @@ import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.common.traffic.ServiceConnectNamespace.Endpoint;
 import io.gantry.worker.dataplane.DataPlaneFiles.Desired;
 import io.gantry.worker.network.WiredNode;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -29,21 +30,19 @@ final class Retirement {
 
     /**
      * The old process releases its name servers and LAN addresses, and closes each HTTP connection
-     * after its next response.
+     * after its next response, which comes from the latest targets.
      *
      * @param stopListening for nodes with emulated awsvpc, whose connections cannot be redirected
      */
     static Desired retired(Desired old, Desired latest, boolean stopListening) {
-        List<String> kept = latest.nodes().stream().map(wired -> wired.node().id()).toList();
-        return new Desired(
-                old.sequence(),
-                old.nodes().stream()
-                        .filter(wired -> kept.contains(wired.node().id()))
-                        .map(wired -> retired(wired, stopListening))
-                        .toList(),
-                List.of(),
-                serviceConnect(old, latest),
-                true);
+        var nodes = new ArrayList<WiredNode>();
+        for (WiredNode wired : old.nodes()) {
+            latest.nodes().stream()
+                    .filter(each -> each.node().id().equals(wired.node().id()))
+                    .forEach(
+                            each -> nodes.add(retired(wired, each.node().config(), stopListening)));
+        }
+        return new Desired(old.sequence(), nodes, List.of(), serviceConnect(old, latest), true);
     }
 
     /**
@@ -51,9 +50,10 @@ final class Retirement {
      * comparison of {@link SharedListeners}, where it would cut its connections or stop other
      * nodes.
      */
-    private static WiredNode retired(WiredNode wired, boolean stopListening) {
+    private static WiredNode retired(
+            WiredNode wired, BalancerConfig latest, boolean stopListening) {
         BalancerNode node = wired.node();
-        BalancerConfig config = withoutKeepAlive(node.config());
+        BalancerConfig config = withoutKeepAlive(latest);
         return new WiredNode(
                 new BalancerNode(
                         node.id(),

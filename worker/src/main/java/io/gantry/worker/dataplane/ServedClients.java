@@ -92,6 +92,10 @@ final class ServedClients implements AutoCloseable {
         }
     }
 
+    List<String> failingTasks() {
+        return failures.keySet().stream().sorted().toList();
+    }
+
     Stream<Future<List<TrafficCounts>>> takeTraffic() {
         return served.values().stream().map(ServedClient::takeTraffic);
     }

@@ -3,11 +3,14 @@ package io.gantry.worker.dataplane;
 import io.gantry.common.acs.AcsCodec;
 import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.MalformedMessageException;
+import io.gantry.common.model.VpcNetwork;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,13 +21,14 @@ import org.slf4j.LoggerFactory;
  * file is written before its state is applied, or else deleted. It needs no fsync: no task outlives
  * the machine.
  */
-record StoredNetworks(Path file) {
+record StoredNetworks(Path file, String bootId) {
     private static final Logger log = LoggerFactory.getLogger(StoredNetworks.class);
 
     void write(GantryNetworkMessage message) {
         try {
             DataPlaneFiles.writeBytes(
-                    file, AcsCodec.encode(message).getBytes(StandardCharsets.UTF_8));
+                    file,
+                    (bootId + '\n' + AcsCodec.encode(message)).getBytes(StandardCharsets.UTF_8));
         } catch (IOException failure) {
             if (file.toFile().delete()) {
                 log.atWarn().addKeyValue("error", failure.toString()).log("networks not stored");
@@ -32,10 +36,17 @@ record StoredNetworks(Path file) {
         }
     }
 
-    /** Null if there is none. */
-    @Nullable GantryNetworkMessage read() {
+    /**
+     * Null if there is none of this boot, or if it lacks one of the running {@code awsvpc} tasks:
+     * an older release, which does not write the file, has then run in between.
+     */
+    @Nullable GantryNetworkMessage read(Set<String> taskIds) {
         try {
-            return AcsCodec.decode(Files.readString(file)) instanceof GantryNetworkMessage message
+            String[] lines = Files.readString(file).split("\n", 2);
+            return lines.length == 2
+                            && lines[0].equals(bootId)
+                            && AcsCodec.decode(lines[1]) instanceof GantryNetworkMessage message
+                            && tasksOf(message).containsAll(taskIds)
                     ? message
                     : null;
         } catch (NoSuchFileException none) {
@@ -44,5 +55,12 @@ record StoredNetworks(Path file) {
             log.atWarn().addKeyValue("path", file).log("stored networks cannot be read, ignored");
             return null;
         }
+    }
+
+    private static Set<String> tasksOf(GantryNetworkMessage message) {
+        return message.vpcs().stream()
+                .flatMap(vpc -> vpc.interfaces().stream())
+                .map(VpcNetwork.Interface::task)
+                .collect(Collectors.toSet());
     }
 }

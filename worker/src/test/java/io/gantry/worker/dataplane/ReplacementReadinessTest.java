@@ -65,7 +65,7 @@ final class ReplacementReadinessTest {
     }
 
     private static void report(DataPlaneProcess process, NodeReport... nodes) throws IOException {
-        DataPlaneFiles.write(process.files().status(), new Status(List.of(nodes)));
+        DataPlaneFiles.write(process.files().status(), new Status(List.of(nodes), List.of()));
     }
 
     private Desired oldAfterReconcile() throws Exception {
@@ -86,6 +86,15 @@ final class ReplacementReadinessTest {
         report(successor, HEALTHY, FAILED_IN_BOTH);
         assertThat(oldAfterReconcile().retired()).isTrue();
         assertThat(replacement.status()).isEqualTo(successor.files().status());
+    }
+
+    @Test
+    void aSuccessorThatFailsAtATasksServiceConnectIsNotReady() throws Exception {
+        run(successor, successor.build);
+        DataPlaneFiles.write(
+                successor.files().status(), new Status(List.of(HEALTHY), List.of("task")));
+
+        assertThat(oldAfterReconcile().retired()).isFalse();
     }
 
     @Test

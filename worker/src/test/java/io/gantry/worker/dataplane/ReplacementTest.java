@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -113,7 +114,7 @@ final class ReplacementTest {
                         _ -> {},
                         () -> false,
                         new SpoolShipper(new LogsClient(null, List.of()), () -> null));
-        host.restore();
+        host.restore(Set.of());
     }
 
     private GantryNetworkMessage state() {

@@ -1,0 +1,35 @@
+package io.gantry.worker.dataplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
+import io.gantry.common.model.VpcNetwork;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class StoredNetworksTest {
+    @Test
+    void onlyAFileOfThisBootWithAllRunningTasksIsUsed(@TempDir Path directory) {
+        var attached =
+                new VpcNetwork.Interface(
+                        "eni-1", "one", "", "10.0.0.4", "10.0.0.0/24", null, true, List.of());
+        var vpc =
+                new VpcNetwork(
+                        "vpc-1",
+                        1,
+                        List.of("10.0.0.0/16"),
+                        List.of(attached),
+                        List.of(),
+                        List.of());
+        var message = new GantryNetworkMessage(List.of(vpc), List.of(), null, null, 7);
+        var stored = new StoredNetworks(directory.resolve("networks.json"), "first");
+        stored.write(message);
+
+        assertThat(stored.read(Set.of("one"))).isEqualTo(message);
+        assertThat(stored.read(Set.of("one", "two"))).isNull();
+        assertThat(new StoredNetworks(stored.file(), "second").read(Set.of())).isNull();
+    }
+}
