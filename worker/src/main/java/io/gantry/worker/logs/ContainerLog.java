@@ -167,13 +167,12 @@ final class ContainerLog {
             if (id == null) {
                 return;
             }
-            context.budget().register();
-            try {
+            try (BatchBudget.Share share = context.budget().share()) {
                 new LogShipper(
                                 stream(id),
                                 from -> context.streams().output(id, from),
                                 checkpoint,
-                                context.budget()::batchBytes,
+                                share,
                                 context.onDropped())
                         .run();
             } catch (IOException | RuntimeException failure) {
@@ -184,8 +183,6 @@ final class ContainerLog {
                         .log("log shipper failed");
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
-            } finally {
-                context.budget().unregister();
             }
         }
     }

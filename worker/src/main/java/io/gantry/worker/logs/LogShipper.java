@@ -7,7 +7,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +22,7 @@ final class LogShipper {
     private final LogStream stream;
     private final BatchReader.Source source;
     private final Path file;
-    private final LongSupplier batchBytes;
+    private final BatchBudget.Share budget;
     private final LongConsumer onDropped;
     private final Deque<Checkpoint> unsent = new ArrayDeque<>();
     private long unsentBytes;
@@ -41,9 +40,9 @@ final class LogShipper {
             LogStream stream,
             BatchReader.Source source,
             Path file,
-            LongSupplier batchBytes,
+            BatchBudget.Share budget,
             LongConsumer onDropped) {
-        this.batchBytes = batchBytes;
+        this.budget = budget;
         this.onDropped = onDropped;
         this.stream = stream;
         this.source = source;
@@ -68,7 +67,7 @@ final class LogShipper {
                     sendWithRetries(reader);
                     continue;
                 }
-                List<LogEvent> events = reader.next(batchBytes.getAsLong());
+                List<LogEvent> events = read(reader);
                 if (!events.isEmpty()) {
                     enqueue(events, reader.state());
                 }
@@ -79,6 +78,12 @@ final class LogShipper {
         } finally {
             reportDrops();
         }
+    }
+
+    private List<LogEvent> read(BatchReader reader) throws InterruptedException {
+        List<LogEvent> events = reader.next(budget.batchBytes());
+        budget.recordBatch(events.stream().mapToLong(LogEvent::size).sum());
+        return events;
     }
 
     private void enqueue(List<LogEvent> events, EventSplitter.State state) {
@@ -150,7 +155,7 @@ final class LogShipper {
         long deadline = System.nanoTime() + delay.toNanos();
         Long configured = stream.options().maxBufferBytes();
         while (configured != null && !reader.ended() && System.nanoTime() - deadline < 0) {
-            List<LogEvent> events = reader.next(batchBytes.getAsLong());
+            List<LogEvent> events = read(reader);
             long free = Math.min(configured, MAX_BUFFER_BYTES) - unsentBytes;
             int kept = 0;
             while (kept < events.size() && events.get(kept).size() <= free) {

@@ -63,7 +63,7 @@ final class LogShipperTest {
                         stream,
                         _ -> new Lines(),
                         directory.resolve("checkpoint"),
-                        new BatchBudget()::batchBytes,
+                        new BatchBudget().share(),
                         dropped::add)
                 .run();
 
@@ -80,11 +80,7 @@ final class LogShipperTest {
                         new AwsLogsOptions("g", "eu-west-1", null, true, null, maxBufferBytes),
                         "s");
         return new LogShipper(
-                stream,
-                _ -> new Lines(),
-                directory.resolve("checkpoint"),
-                budget::batchBytes,
-                _ -> {});
+                stream, _ -> new Lines(), directory.resolve("checkpoint"), budget.share(), _ -> {});
     }
 
     @Test
@@ -104,9 +100,19 @@ final class LogShipperTest {
     }
 
     @Test
+    void quietContainersLeaveABusyOneItsFullBatches() throws Exception {
+        var budget = new BatchBudget();
+        IntStream.range(0, 100).forEach(_ -> budget.share().recordBatch(100));
+
+        shipper(null, budget).run();
+
+        assertThat(server.maxRequestLength).isGreaterThan(900_000);
+    }
+
+    @Test
     void theBacklogsOfManyContainersAreReadInSmallerBatches() throws Exception {
         var budget = new BatchBudget();
-        IntStream.range(0, 32).forEach(_ -> budget.register());
+        IntStream.range(0, 32).forEach(_ -> budget.share().recordBatch(1 << 20));
 
         shipper(null, budget).run();
 
