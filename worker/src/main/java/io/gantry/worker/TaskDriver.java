@@ -418,17 +418,12 @@ final class TaskDriver implements WorkerTasks {
     @Override
     public boolean storeCredentials(
             String taskArn, String roleType, AcsTask.RoleCredentials newCredentials) {
-        if (!isHere(taskArn)) {
+        if (!state.has(taskArn)) {
             return false;
         }
         credentials.put(taskArn, newCredentials);
-        credentials.retain(this::isHere);
+        credentials.retain(state::has);
         return true;
-    }
-
-    private boolean isHere(String taskArn) {
-        LocalTask task = state.tasks().get(taskArn);
-        return task != null && !task.removed();
     }
 
     @Override

@@ -67,7 +67,11 @@ public final class Agent {
                 case AgentEvent.Started(var key, var facts) ->
                         change(state, key, (task, container) -> started(task, container, facts));
                 case AgentEvent.Exited(var key, var exit) ->
-                        change(state, key, (task, container) -> exited(task, container, exit));
+                        admitWaiting(
+                                change(
+                                        state,
+                                        key,
+                                        (task, container) -> exited(task, container, exit)));
                 case AgentEvent.Failed(var key, var stage, var error) ->
                         change(
                                 state,
@@ -247,6 +251,15 @@ public final class Agent {
                 next = finish(next, task);
             }
             return housekeeping(next);
+        }
+
+        /** A container's exit may have freed a host port. */
+        private AgentState admitWaiting(AgentState state) {
+            AgentState next = state;
+            for (LocalTask task : state.open().values().filter(HostPorts::mayWait).toList()) {
+                next = finish(next, task);
+            }
+            return next;
         }
 
         private AgentState shifted(AgentState state, long millis) {

@@ -13,9 +13,13 @@ import java.util.stream.Stream;
 final class HostPorts {
     private HostPorts() {}
 
-    /** A task that waits is examined again at each tick. */
+    static boolean mayWait(LocalTask task) {
+        return !task.stopWanted() && !hasBegun(task);
+    }
+
+    /** A task that waits is examined again after each exit, and at each tick. */
     static boolean mustWait(LocalTask task, AgentState state) {
-        if (task.stopWanted() || hasBegun(task)) {
+        if (!mayWait(task)) {
             return false;
         }
         Set<String> wanted = fixedPorts(task).collect(Collectors.toSet());

@@ -4,7 +4,6 @@ import io.gantry.common.acs.AcsJson;
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.disk.WholeFile;
 import io.gantry.worker.core.AgentState;
-import io.gantry.worker.core.LocalTask;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -78,7 +77,7 @@ public final class StoredCredentials implements AutoCloseable {
         try {
             while (!last) {
                 var _ = changes.tryAcquire(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                store.retain(this::isHere);
+                store.retain(arn -> state.get().has(arn));
                 changes.drainPermits();
                 last = closed;
                 List<CredentialStore.Entry> entries = store.entries();
@@ -88,11 +87,6 @@ public final class StoredCredentials implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private boolean isHere(String taskArn) {
-        LocalTask task = state.get().tasks().get(taskArn);
-        return task != null && !task.removed();
     }
 
     private boolean write(List<CredentialStore.Entry> entries, boolean warned) {

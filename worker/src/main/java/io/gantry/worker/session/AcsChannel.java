@@ -270,10 +270,14 @@ final class AcsChannel implements Link.Use {
             return;
         }
         verificationId = null;
+        save(() -> stop(message.stopTasks()));
+    }
+
+    private void stop(List<TaskIdentifier> tasks) {
         Set<String> running = Set.copyOf(parts.tasks().wantedRunning());
         parts.tasks()
                 .assign(
-                        message.stopTasks().stream()
+                        tasks.stream()
                                 .map(TaskIdentifier::taskArn)
                                 .filter(running::contains)
                                 .map(AcsTask::stop)

@@ -22,6 +22,8 @@ final class RuntimeStatus {
     /** Status and task reports take different connections. */
     private static final Duration HEAD_START = Duration.ofSeconds(2);
 
+    private static final Duration MAX_CHECK_TIME = Duration.ofSeconds(30);
+
     private final Clock clock;
     private final Timers timers;
     private final Consumer<InstanceStatus> publish;
@@ -31,6 +33,7 @@ final class RuntimeStatus {
     private long sinceMillis;
     private int repeatsLeft;
     private boolean checking;
+    private long checkStartNanos;
 
     RuntimeStatus(Clock clock, Timers timers, Consumer<InstanceStatus> publish) {
         this.clock = clock;
@@ -50,7 +53,10 @@ final class RuntimeStatus {
         }
         if (!checking) {
             checking = true;
+            checkStartNanos = clock.nanoTime();
             probe.check(this::checked);
+        } else if (clock.nanoTime() - checkStartNanos > MAX_CHECK_TIME.toNanos()) {
+            update("its disk or its container engine hangs");
         }
     }
 
@@ -62,6 +68,10 @@ final class RuntimeStatus {
 
     private void checked(@Nullable String reason) {
         checking = false;
+        update(reason);
+    }
+
+    private void update(@Nullable String reason) {
         if (!Objects.equals(reason, impairment)) {
             if (reason == null) {
                 log.info("worker has recovered");

@@ -29,7 +29,7 @@ class HostPortsTest {
                 .take(new AgentEvent.Tick());
         assertThat(worker.done("pull")).containsExactly("old");
 
-        worker.exited("old", "old", 143).take(new AgentEvent.Tick());
+        worker.exited("old", "old", 143);
         assertThat(worker.done("pull")).containsExactly("old", "new");
     }
 

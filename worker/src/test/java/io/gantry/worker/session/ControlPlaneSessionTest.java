@@ -207,6 +207,24 @@ final class ControlPlaneSessionTest {
     }
 
     @Test
+    void aVerifiedStopWaitsForAFullDiskWhileTheConnectionStays() {
+        tasks.running.add(TASK);
+        connected();
+        var socket = plane.socket("acs");
+        tasks.failure = new JournalException("cannot write", new IOException("No space left"));
+        socket.deliver(new AcsMessage.TaskManifestMessage("f1", "c", "i", 1, 5, List.of()));
+        socket.deliver(
+                new AcsMessage.TaskStopVerificationAck(
+                        "f1", 1, List.of(new TaskIdentifier(TASK, "c", "STOPPED"))));
+        time.settle();
+
+        tasks.failure = null;
+        time.advance(Duration.ofSeconds(10));
+        assertThat(tasks.assigned).containsExactly(AcsTask.stop(TASK));
+        assertThat(socket.closed).isFalse();
+    }
+
+    @Test
     void aSilentSocketIsDroppedAndAnotherNodeIsAsked() {
         connected();
         var first = plane.socket("acs");
@@ -317,6 +335,14 @@ final class ControlPlaneSessionTest {
 
         time.advance(Duration.ofSeconds(10));
         assertThat(socket.sent).filteredOn(text -> text.contains("IMPAIRED")).hasSizeGreaterThan(2);
+    }
+
+    @Test
+    void aCheckThatHangsIsAnImpairment() {
+        connected();
+        session.probeWith(_ -> {});
+        time.advance(Duration.ofSeconds(45));
+        assertThat(plane.socket("tcs").sent).anyMatch(text -> text.contains("IMPAIRED"));
     }
 
     @Test
