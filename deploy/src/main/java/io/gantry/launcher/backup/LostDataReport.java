@@ -3,28 +3,47 @@ package io.gantry.launcher.backup;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.StoredItems;
 import io.gantry.control.aws.core.StoredItem;
+import io.gantry.control.kernel.blob.DirectoryBlobStore;
 import io.gantry.control.kernel.state.State;
 import io.gantry.launcher.text.TerminalText;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The items of a state whose blobs a surviving node's embedded store lacks.
+ * The items of a state whose blobs no surviving embedded store has.
  *
- * @param blobs the directory of that store
+ * @param blobs the directory of the recovered node's store
+ * @param elsewhere the files that it lacks and another node's directory has
  */
-record LostDataReport(Path blobs, List<StoredItem> items) {
-    static LostDataReport of(State state, ControlPlaneConfig node) {
+record LostDataReport(Path blobs, List<StoredItem> items, Set<Path> elsewhere) {
+    static LostDataReport of(
+            State state, ControlPlaneConfig node, List<Path> otherDataDirectories) {
         Path blobs = blobsIn(node.dataDirectory());
-        boolean external = node.storage().s3() != null;
+        var elsewhere = new HashSet<Path>();
+        Predicate<String> isPresent =
+                id -> {
+                    if (node.storage().s3() != null || Files.exists(blobs.resolve(id))) {
+                        return true;
+                    }
+                    Optional<Path> copy =
+                            otherDataDirectories.stream()
+                                    .map(each -> blobsIn(each).resolve(id))
+                                    .filter(Files::exists)
+                                    .findFirst();
+                    copy.ifPresent(elsewhere::add);
+                    return copy.isPresent();
+                };
         return new LostDataReport(
-                blobs,
-                StoredItems.incomplete(state, id -> external || Files.exists(blobs.resolve(id)))
-                        .toList());
+                blobs, StoredItems.incomplete(state, isPresent).toList(), elsewhere);
     }
 
     private static Path blobsIn(Path dataDirectory) {
@@ -37,7 +56,7 @@ record LostDataReport(Path blobs, List<StoredItem> items) {
                     "%nOf the images, objects and log segments that this node knows, none lacks its data.%n");
             return;
         }
-        out.printf("%nOnly the other nodes had the data of these. Reading them will fail.%n");
+        out.printf("%nOnly the lost nodes had the data of these. Reading them will fail.%n");
         items.stream()
                 .collect(
                         Collectors.groupingBy(
@@ -56,16 +75,15 @@ record LostDataReport(Path blobs, List<StoredItem> items) {
                 blobs);
     }
 
-    /** Says how to get missing blobs back from the data directories that have some. */
-    void printSources(PrintStream out, List<Path> dataDirectories) {
-        List<String> missing =
-                items.stream().flatMap(item -> item.blobs().stream()).distinct().toList();
-        for (Path directory : dataDirectories) {
-            Path source = blobsIn(directory);
-            long found = missing.stream().filter(id -> Files.exists(source.resolve(id))).count();
-            if (found > 0) {
-                out.printf("%s has %d of the %d missing files.%n", source, found, missing.size());
+    void copyFromOtherNodes(PrintStream out) throws IOException {
+        if (!elsewhere.isEmpty()) {
+            var store = new DirectoryBlobStore(blobs, 0);
+            for (Path file : elsewhere) {
+                store.put(file.getFileName().toString(), Files.readAllBytes(file));
             }
+            out.printf(
+                    "Copied %d files of images, objects and log segments from the other nodes.%n",
+                    elsewhere.size());
         }
     }
 }

@@ -77,8 +77,7 @@ public final class RecoverCommand implements Callable<Integer> {
     public Integer call() {
         Layout layout = home.layout();
         if (name == null) {
-            LostDataReport lost = recover(Settings.of(config, System.getenv()), compare, () -> {});
-            lost.printSources(System.out, compare.stream().map(Path::of).toList());
+            recover(Settings.of(config, System.getenv()), compare, () -> {});
             System.out.println(
                     "Start it, then add nodes with \"gantry token node\" or \"gantry members add\".");
             return 0;
@@ -109,16 +108,12 @@ public final class RecoverCommand implements Callable<Integer> {
                 everyone.add(layout.data(other).toString());
             }
         }
-        LostDataReport lost =
-                recover(
-                        Settings.of(layout.config(node), storeVariables()),
-                        everyone,
-                        () -> others.forEach(other -> requireStopped(supervisor, other)));
+        recover(
+                Settings.of(layout.config(node), storeVariables()),
+                everyone,
+                () -> others.forEach(other -> requireStopped(supervisor, other)));
         String suffix = ".lost-" + System.currentTimeMillis();
         others.forEach(other -> layout.putAside(other, suffix));
-        lost.printSources(
-                System.out,
-                others.stream().map(other -> Path.of(layout.data(other) + suffix)).toList());
         Installation left = installation.only(chosen);
         left.save();
         WorkerEndpoints.follow(left, supervisor, new Progress(System.out));
@@ -142,27 +137,29 @@ public final class RecoverCommand implements Callable<Integer> {
         return variables;
     }
 
-    private LostDataReport recover(Settings settings, List<String> survivors, Runnable before) {
+    private void recover(Settings settings, List<String> survivors, Runnable before) {
         ControlPlaneConfig node = NodeSettings.read(settings);
         var report = new RecoveryReport(System.out);
         try (Recovery recovery = Recovery.open(node.dataDirectory())) {
             Findings here = recovery.findings();
             report.print(node.node(), node.dataDirectory().toString(), here);
             survivors.forEach(where -> report.compare(here, where));
-            LostDataReport lost = LostDataReport.of(recovery.state(), node);
+            LostDataReport lost =
+                    LostDataReport.of(
+                            recovery.state(), node, survivors.stream().map(Path::of).toList());
             lost.print(System.out);
             report.warn(node.node(), here);
             before.run();
             if (!accepted && !asked()) {
                 throw new Failure("Nothing was changed.");
             }
+            lost.copyFromOtherNodes(System.out);
             ControlPlaneConfig.Peer self = node.self();
             Path aside =
                     recovery.found(new RaftConfig.Peer(self.id(), self.host(), self.raftPort()));
             System.out.printf(
                     "%n%s is the only node of a new control plane now. The old log is in %s.%n",
                     node.node(), aside);
-            return lost;
         } catch (IOException | UndecodableException refused) {
             throw new Failure("Cannot recover: " + refused.getMessage() + '.', refused);
         }

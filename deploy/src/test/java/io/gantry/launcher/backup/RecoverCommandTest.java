@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,24 +37,22 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void lostItemsAreListedByKindWithTheDirectoriesThatHaveTheirBlobs() throws IOException {
+    void lostItemsAreListedByKind() {
         var objects = new StoredItem.Kind("S3 objects", "upload them again");
         var report =
                 new LostDataReport(
                         home.resolve("n1/blobs"),
                         List.of(
                                 new StoredItem(objects, "s3://b/one", List.of("a")),
-                                new StoredItem(objects, "s3://b/\u001b[2J", List.of("a", "b"))));
-        Files.createFile(Files.createDirectories(home.resolve("n2/blobs")).resolve("b"));
+                                new StoredItem(objects, "s3://b/\u001b[2J", List.of("a", "b"))),
+                        Set.of());
         var text = new ByteArrayOutputStream();
         var out = new PrintStream(text, true, UTF_8);
 
         report.print(out);
-        report.printSources(out, List.of(home.resolve("n2"), home.resolve("n3")));
 
         assertThat(text.toString(UTF_8))
                 .contains("  S3 objects (upload them again):\n    s3://b/one\n    s3://b/")
-                .contains("n2/blobs has 1 of the 2 missing files.")
-                .doesNotContain("n3", "\u001b");
+                .doesNotContain("\u001b");
     }
 }
