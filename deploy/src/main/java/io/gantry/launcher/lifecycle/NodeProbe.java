@@ -24,7 +24,6 @@ record NodeProbe(
         @Nullable String problem) {
 
     enum Outcome {
-        /** It serves the API, or is a proxy that may. */
         SERVING,
         NO_QUORUM,
         TIMED_OUT,
@@ -52,7 +51,7 @@ record NodeProbe(
         }
         NodeStatus status = response.statusCode() == 200 ? parse(url, response.body()) : null;
         if (status == null) {
-            return new NodeProbe(name, url, Outcome.SERVING, null, "no status page");
+            return new NodeProbe(name, url, readiness(pages, url), null, "no status page");
         }
         // A node still names its leader for a while after the quorum is gone.
         boolean hasLeader = status.leader() != null && !status.leader().isEmpty();

@@ -136,8 +136,11 @@ record QuorumReport(NodePoll poll, boolean isLocal) {
                         .formatted(survivor, survivor);
     }
 
-    /** The node with the most recent log among those that answer. */
+    /** The node with the most recent log among those that answer; null if one hides its log. */
     private @Nullable String bestSurvivor() {
+        if (poll.statuses().size() < poll.reachable()) {
+            return null;
+        }
         return poll.statuses().stream().max(BY_LOG).map(NodeStatus::node).orElse(null);
     }
 }

@@ -17,6 +17,10 @@ import tools.jackson.databind.json.JsonMapper;
 /** The pages that nodes show to anyone. */
 public final class StatusPages {
     private static final Duration LIMIT = Duration.ofSeconds(2);
+
+    /** Longer than a node waits to catch up, which takes seconds on a slow disk. */
+    private static final Duration READINESS_LIMIT = Duration.ofSeconds(5);
+
     private static final ObjectMapper MAPPER =
             JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
@@ -64,7 +68,9 @@ public final class StatusPages {
 
     /** Requests a page, with the status token if the page may need it. */
     public HttpResponse<String> get(URI uri) throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(LIMIT);
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(uri)
+                        .timeout(uri.getPath().equals("/readyz") ? READINESS_LIMIT : LIMIT);
         String token = System.getenv().getOrDefault("GANTRY_STATUS_TOKEN", "").strip();
         if (isGuarded(uri) && !token.isEmpty()) {
             request.header("Authorization", "Bearer " + token);

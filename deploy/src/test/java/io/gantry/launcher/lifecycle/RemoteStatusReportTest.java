@@ -127,6 +127,23 @@ final class RemoteStatusReportTest {
         }
 
         assertThat(report(longer).text()).contains("2 of 5; needed: 3", "stop n2 and run");
+
+        nodes.get(1).needsToken = true;
+        assertThat(report(longer).text()).contains("stop a survivor and run");
+    }
+
+    @Test
+    void aProxyWithoutAReadyNodeIsNoQuorum() throws IOException {
+        FakeNode proxy = new FakeNode();
+        proxy.server.createContext(
+                "/",
+                exchange -> {
+                    exchange.sendResponseHeaders(503, -1);
+                    exchange.close();
+                });
+        proxy.server.start();
+
+        assertThat(report(proxy).text()).contains("There is no quorum");
     }
 
     @Test
