@@ -78,12 +78,13 @@ final class FailoverBench implements Callable<Integer> {
             throw new Unprepared("The numbers of kills and pauses must be 0 or more.");
         }
         String peers = Etcd.version() + (workerKills > 0 ? ", Docker Swarm" : "");
-        Report report = options.report("failover", peers, kills);
+        Report report =
+                options.report("failover", peers, Math.max(kills, Math.max(pauses, slowKills)));
         try (Scratch spinners = options.scratch()) {
             for (int i = 0; busy && i < Runtime.getRuntime().availableProcessors(); i++) {
                 spinners.start("spinner" + i, List.of("sh", "-c", "while :; do :; done"));
             }
-            // First, so that whoever cannot have Swarm learns that at once.
+            // First, so that a missing Swarm is reported early.
             compareWorkers(report);
             compareLeaders(
                     report, "no write while the leader changes", kills, false, Duration.ZERO);

@@ -53,7 +53,8 @@ final class Scratch implements AutoCloseable {
     /** Delays each fsync of the processes that are started from now on, and of their children. */
     void delayFsyncs(Duration delay) {
         String calls = "fsync,fdatasync";
-        // With a seccomp filter other system calls cost nothing; -DDD keeps the tracee our child.
+        // A thread's other system calls are free only after its first traced one, so the calls with
+        // which glibc and Go start a thread are traced too. -DDD keeps the tracee our child.
         wrapper =
                 List.of(
                         "strace",
@@ -64,7 +65,7 @@ final class Scratch implements AutoCloseable {
                         "-o",
                         "/dev/null",
                         "-e",
-                        "trace=" + calls,
+                        "trace=set_robust_list,sigaltstack," + calls,
                         "-e",
                         "inject=%s:delay_enter=%dms".formatted(calls, delay.toMillis()));
     }
