@@ -93,8 +93,9 @@ final class QuorumCheck {
     }
 
     private void stepDown(String cause) {
-        log.atWarn().addKeyValue("cause", cause).log("stepping down");
+        // First, because the log file may be on the disk that hangs.
         var _ = group.transfer(null, timeout.toMillis());
+        log.atWarn().addKeyValue("cause", cause).log("stepping down");
     }
 
     /** Ratis commits no entry that the leader has not flushed, although a majority has it. */
