@@ -103,8 +103,8 @@ install_terraform() {
     local version=$1 name=terraform-${1%%.*} provider target
     conda_install "$name" opentofu "terraform-provider-aws=$version"
     if [ ! -d "$GANTRY_TEST_TOOLS/$name" ]; then
-        echo 'The Terraform tests cannot run without it.' >&2
-        exit 1
+        echo 'The Terraform tests will fail without it.' >&2
+        return
     fi
     provider=$(find "$GANTRY_TEST_TOOLS/$name" -name registry.opentofu.org -prune -o -type f -name 'terraform-provider-aws*' -perm -u+x -print -quit)
     target=$GANTRY_TEST_TOOLS/$name/plugins/registry.opentofu.org/hashicorp/aws/$version
