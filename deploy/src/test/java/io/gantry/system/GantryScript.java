@@ -64,6 +64,7 @@ public record GantryScript(
         // Training on Docker would need the sample's image.
         builder.environment().put("GANTRY_TRAINING_ENGINE", "process");
         Process process = builder.start();
+        process.getOutputStream().close();
         if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
             process.destroyForcibly();
             throw new AssertionError(command + " takes too long: " + Files.readString(output));
