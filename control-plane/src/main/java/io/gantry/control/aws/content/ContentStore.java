@@ -41,9 +41,6 @@ public record ContentStore(
         Executor executor,
         Clock clock,
         RandomGenerator random) {
-    /** Each may be a call to another node. */
-    private static final int MAX_PROBES = 32;
-
     private static final long RENEW_MILLIS = Duration.ofSeconds(30).toMillis();
     private static final int WRITE_BYTES = 256 << 10;
 
@@ -94,8 +91,8 @@ public record ContentStore(
     }
 
     /**
-     * The same for the concatenation of some parts. If one of the range's last blobs is missing,
-     * nothing is written, so that the caller can still answer with an error.
+     * The same for the concatenation of some parts. If a blob of the range is missing, nothing is
+     * written, so that the caller can still answer with an error.
      */
     public void read(List<Content> parts, long offset, long length, OutputStream out)
             throws IOException {
@@ -110,12 +107,8 @@ public record ContentStore(
             start += part.size();
         }
         try {
-            // Reading the first blob precedes any output anyway, and a loss hits the last ones.
-            List<String> later = slices.stream().flatMap(Slice::blobs).skip(1).toList();
-            for (String blob :
-                    later.subList(Math.max(0, later.size() - MAX_PROBES), later.size())) {
-                blobs.requirePresent(blob);
-            }
+            // Reading the first blob precedes any output anyway.
+            blobs.requireAllPresent(slices.stream().flatMap(Slice::blobs).skip(1).toList());
         } catch (IOException failed) {
             throw StoreException.of(failed);
         }

@@ -19,6 +19,13 @@ public interface BlobStore {
     /** Fails as {@link #read} would if a blob is missing, where the store can tell that cheaply. */
     default void requirePresent(String id) throws IOException {}
 
+    /** The same for several blobs. */
+    default void requireAllPresent(List<String> ids) throws IOException {
+        for (String id : ids) {
+            requirePresent(id);
+        }
+    }
+
     /** Whether a blob is known to be gone, rather than present or out of reach. */
     default boolean isLost(String id) {
         try {

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 /** Keeps a copy of each blob on each node. A write succeeds once a majority has fsynced it. */
 public final class ReplicatedBlobStore implements BlobStore {
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(4);
+    private static final int MAX_PROBES = 32;
 
     /** Another member of the control plane. */
     public interface Peer {
@@ -104,6 +105,19 @@ public final class ReplicatedBlobStore implements BlobStore {
     public void requirePresent(String id) throws IOException {
         if (!local.contains(id)) {
             var _ = askAny(id, peer -> peer.probe(id), _ -> true);
+        }
+    }
+
+    /**
+     * Asks for a sample, because a node that has just joined lacks all the blobs of a large object.
+     */
+    @Override
+    public void requireAllPresent(List<String> ids) throws IOException {
+        int probes = 0;
+        for (String id : ids) {
+            if (!local.contains(id) && probes++ < MAX_PROBES) {
+                requirePresent(id);
+            }
         }
     }
 
