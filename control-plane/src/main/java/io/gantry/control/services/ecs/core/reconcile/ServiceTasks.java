@@ -52,6 +52,9 @@ public record ServiceTasks(
      */
     public static final long UNCHECKED_HEALTHY_MILLIS = 40_000;
 
+    /** Longer than the longest stop timeout of a Fargate task. */
+    public static final long OVERDUE_STOP_MILLIS = 150_000;
+
     public ServiceTasks {
         current = List.copyOf(current);
         sound = List.copyOf(sound);
@@ -118,7 +121,13 @@ public record ServiceTasks(
                 waiting,
                 alive.stream()
                         .filter(task -> !task.wanted() && !task.lost())
-                        .filter(task -> !isAbandoned(task, service, workers.apply(task.worker())))
+                        .filter(
+                                task ->
+                                        !isAbandoned(
+                                                task,
+                                                service,
+                                                workers.apply(task.worker()),
+                                                nowMillis))
                         .toList(),
                 state.level());
     }
@@ -127,9 +136,12 @@ public record ServiceTasks(
      * An impaired worker may never confirm a stop. Only a task that must not overlap its
      * replacement is waited for.
      */
-    private static boolean isAbandoned(Task task, Service service, @Nullable Worker worker) {
+    private static boolean isAbandoned(
+            Task task, Service service, @Nullable Worker worker, long nowMillis) {
         return worker != null
                 && worker.impaired()
+                && (task.last() == Status.PENDING
+                        || nowMillis - task.times().stoppingAt() >= OVERDUE_STOP_MILLIS)
                 && service.maximum() > 1
                 && (task.loss() == null || !task.loss().wantsLease())
                 && task.footprint().volume() == null;

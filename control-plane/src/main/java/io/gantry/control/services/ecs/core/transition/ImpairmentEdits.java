@@ -4,6 +4,7 @@ import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.services.ecs.core.command.SetImpairment;
+import io.gantry.control.services.ecs.core.reconcile.ServiceTasks;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.Impairment;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -41,12 +42,7 @@ final class ImpairmentEdits {
         Impairment known = worker.impairment();
         if (!Objects.equals(reason, known == null ? null : known.reason())) {
             Worker next =
-                    worker.with(
-                            reason == null
-                                    ? null
-                                    : new Impairment(
-                                            reason,
-                                            known == null ? edit.nowMillis : known.sinceMillis()));
+                    worker.with(reason == null ? null : new Impairment(reason, edit.nowMillis));
             edit.putWorker(next);
             changed(next);
         }
@@ -58,6 +54,16 @@ final class ImpairmentEdits {
         edit.workers().moved(worker);
         if (worker.impaired()) {
             edit.due(PENDING_GRACE_MILLIS, EcsDeadline.STOP_PENDING_TASKS, worker.id());
+            edit.before.aliveOn(worker.id()).filter(task -> !task.wanted()).forEach(this::stopping);
+        }
+    }
+
+    /** Has a service look again when an impaired worker is overdue with a stop. */
+    void stopping(Task task) {
+        Worker worker = edit.workerRows().get(task.worker());
+        ServiceKey service = task.service();
+        if (service != null && worker != null && worker.impaired()) {
+            edit.services().lookAgain(service, ServiceTasks.OVERDUE_STOP_MILLIS);
         }
     }
 

@@ -99,10 +99,6 @@ final class LaunchFailureEdits {
 
     private Verdict failed(Task task, Worker worker) {
         LaunchFailures known = edit.tx.get(LaunchFailures.TABLE, LaunchFailures.keyOf(task));
-        if ((known == null || !known.confirmed()) && startsOnlyElsewhere(task, worker)) {
-            blame(worker.id(), 1, LaunchFailures.errorOf(task));
-            return Verdict.NOT_COUNTED;
-        }
         if (known == null) {
             known = LaunchFailures.none(task);
             edit.due(KEPT_MILLIS, EcsDeadline.FORGET_LAUNCH_FAILURES, known.key());
@@ -110,6 +106,11 @@ final class LaunchFailureEdits {
         OnWorker earlier = known.on(worker.id());
         boolean repeated = earlier != null && task.times().createdAt() > earlier.firstAtMillis();
         LaunchFailures row = known.plus(task, edit.nowMillis);
+        if (repeated && !row.confirmed() && !worker.failing() && startedOnlyElsewhere(task)) {
+            edit.tx.put(LaunchFailures.TABLE, row);
+            blame(worker.id(), 1, LaunchFailures.errorOf(task));
+            return new Verdict(0, true);
+        }
         int counted = row.confirmed() ? 1 : confirmedNow(row, task, worker, repeated);
         edit.tx.put(LaunchFailures.TABLE, counted > 0 ? row.confirm() : row);
         FailedStarts starts = worker.failedStarts();
@@ -119,22 +120,13 @@ final class LaunchFailureEdits {
         return new Verdict(counted, repeated);
     }
 
-    /**
-     * Whether other workers have already started a service's like tasks, and this one none. Older
-     * starts count only against a worker that has been blamed since its last success.
-     */
-    private boolean startsOnlyElsewhere(Task task, Worker worker) {
-        long since =
-                worker.failedStarts() == null
-                        ? task.times().createdAt() - MAX_EVIDENCE_AGE_MILLIS
-                        : 0;
-        List<WorkerId> starters =
-                siblings(task)
-                        .filter(each -> each.last() == Task.Status.RUNNING)
-                        .filter(each -> each.times().createdAt() >= since)
-                        .map(Task::worker)
-                        .toList();
-        return !starters.isEmpty() && !starters.contains(worker.id());
+    /** Whether other workers have lately started tasks of the deployment, and this one has none. */
+    private boolean startedOnlyElsewhere(Task task) {
+        List<Task> running =
+                siblings(task).filter(each -> each.last() == Task.Status.RUNNING).toList();
+        return running.stream().noneMatch(each -> each.worker().equals(task.worker()))
+                && running.stream()
+                        .anyMatch(each -> edit.nowMillis - each.times().startedAt() < KEPT_MILLIS);
     }
 
     /** How many failures this one shows to be the tasks' own; 0 while that is open. */

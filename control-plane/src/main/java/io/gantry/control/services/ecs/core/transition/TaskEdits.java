@@ -412,6 +412,7 @@ final class TaskEdits {
             giveUp(task, code, reason);
         } else if (task.wanted() && task.alive()) {
             change(task, task.stopping(code, reason, edit.nowMillis));
+            new ImpairmentEdits(edit).stopping(task);
         }
     }
 

@@ -280,7 +280,7 @@ class BrokenWorkerTest {
     }
 
     @Test
-    void aRunningTaskThatAnImpairedWorkerCannotStopIsReplacedWithinTheMaximum() {
+    void aRunningTaskThatAnImpairedWorkerCannotStopIsReplacedOnceTheStopIsOverdue() {
         WorkerId impaired = worker(4);
         lab.createService(good, 3, 50, 100);
         seconds(45);
@@ -288,7 +288,9 @@ class BrokenWorkerTest {
         hanging.add(impaired);
         lab.apply(new SetImpairment(impaired, FULL));
         lab.updateService(good, 3, true);
-        seconds(5);
+        seconds(120);
+        assertThat(lab.machine(healthy).running()).isZero();
+        seconds(35);
 
         assertThat(lab.machine(healthy).running()).isEqualTo(1);
     }
