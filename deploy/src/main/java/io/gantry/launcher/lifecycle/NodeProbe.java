@@ -72,7 +72,14 @@ record NodeProbe(
     }
 
     private static Outcome readiness(StatusPages pages, URI url) {
-        return pages.text(url.resolve("/readyz")) == null ? Outcome.NO_QUORUM : Outcome.SERVING;
+        try {
+            // A proxy may hide the page, and still serve the API.
+            return pages.get(url.resolve("/readyz")).statusCode() < 500
+                    ? Outcome.SERVING
+                    : Outcome.NO_QUORUM;
+        } catch (IOException unanswered) {
+            return Outcome.NO_QUORUM;
+        }
     }
 
     boolean isReachable() {

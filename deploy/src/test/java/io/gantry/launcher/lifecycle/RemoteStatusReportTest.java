@@ -14,6 +14,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -133,17 +134,20 @@ final class RemoteStatusReportTest {
     }
 
     @Test
-    void aProxyWithoutAReadyNodeIsNoQuorum() throws IOException {
+    void aProxyHasNoQuorumOnlyIfItFails() throws IOException {
+        var status = new AtomicInteger(503);
         FakeNode proxy = new FakeNode();
         proxy.server.createContext(
                 "/",
                 exchange -> {
-                    exchange.sendResponseHeaders(503, -1);
+                    exchange.sendResponseHeaders(status.get(), -1);
                     exchange.close();
                 });
         proxy.server.start();
 
         assertThat(report(proxy).text()).contains("There is no quorum");
+        status.set(404);
+        assertThat(report(proxy).hasQuorum()).isTrue();
     }
 
     @Test
