@@ -9,6 +9,7 @@ import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.ec2.Ec2Fixture;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.command.SetImpairment;
 import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import java.io.IOException;
 import java.time.Duration;
@@ -303,6 +304,18 @@ final class AutoScalingTest {
         f.pass(100);
         assertThat(f.group().desiredCapacity()).isEqualTo(3);
         assertThat(f.group().instances()).hasSize(3).allMatch(each -> each.protectedFromScaleIn());
+    }
+
+    @Test
+    void anImpairedMachineOffersNoRoom() {
+        managedPool(2);
+        f.scaling.setDesiredCapacity(r -> r.autoScalingGroupName("g").desiredCapacity(1));
+        f.pass(5);
+        f.join();
+        f.joined.values().forEach(id -> f.node.submit(new SetImpairment(id, "no engine")));
+        f.ecs.runTask(r -> r.cluster("blue").taskDefinition("app"));
+        f.pass(50);
+        assertThat(f.running).hasSize(2);
     }
 
     @Test

@@ -169,9 +169,15 @@ class ServiceVolumesTest extends EbsFixture {
         createKeeping();
         String id = onlyVolume().volumeId();
         var next = worker(10);
-        old.failsJobs = true;
+        old.holdsJobs = true;
         setStatus(old, "DRAINING");
-        pass(30);
+        pass(15);
+        assertThat(old.desired.jobs()).singleElement().matches(job -> job.whenUnused());
+        old.holdsJobs = false;
+        old.failsJobs = true;
+        old.disconnect();
+        old.connect();
+        pass(15);
         assertThat(Volumes.unsavedOn(node.log.state(), old.id))
                 .as("it holds up a scale-in")
                 .isOne();
