@@ -52,7 +52,11 @@ final class BreakerTrips implements Invariant {
     private static void check(
             Service service, @Nullable ServiceDeployment was, ServiceDeployment now) {
         Deployment deployment = service.deployment(now.target());
-        if (was == null || was.trial().tripped() || deployment == null) {
+        // A user's request to stop takes precedence over a failure that follows it.
+        if (was == null
+                || was.trial().tripped()
+                || was.times().stopped() != 0
+                || deployment == null) {
             return;
         }
         int threshold = Math.clamp(Math.ceilDiv(service.desiredCount(), 2), 3, 200);

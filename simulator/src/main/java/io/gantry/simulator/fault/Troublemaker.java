@@ -189,7 +189,8 @@ public final class Troublemaker {
                                 world.group().ids().stream().filter(id -> !ids.contains(id)),
                                 world.workers().stream().map(WorkerMachine::name))
                         .toList();
-        return switch (random.nextInt(3)) {
+        // A single node that is cut off keeps its quorum.
+        return switch (Math.min(random.nextInt(3), nodes.size())) {
             case 0 -> stop(lost, ControlNode::kill, ControlNode::start);
             case 1 -> stop(lost, each -> each.pause(true), each -> each.pause(false));
             default -> {
