@@ -411,6 +411,14 @@ final class TaskDriver implements WorkerTasks {
     }
 
     @Override
+    public void stopServiceTasks() {
+        state.open()
+                .values()
+                .filter(task -> !task.stopWanted() && task.spec().serviceName() != null)
+                .forEach(task -> post(new AgentEvent.Assigned(AcsTask.stop(task.arn()))));
+    }
+
+    @Override
     public void reportAcknowledged(String taskArn, long reportNumber) {
         post(new AgentEvent.ReportAcknowledged(taskArn, reportNumber));
     }

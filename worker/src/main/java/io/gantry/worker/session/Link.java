@@ -170,6 +170,10 @@ final class Link {
             return;
         }
         boolean inactive = why.contains("InactiveInstanceException");
+        if (inactive) {
+            // The worker is deregistered, and no lease ends the tasks that are not fenced.
+            tasks.stopServiceTasks();
+        }
         Duration pause = inactive ? INACTIVE_PAUSE : backoff.next();
         log.atInfo()
                 .addKeyValue("channel", name)

@@ -25,6 +25,9 @@ public interface WorkerTasks {
     /** The names of the tasks that are meant to run. */
     List<String> wantedRunning();
 
+    /** Stops the tasks of services, which have been replaced; other tasks keep running. */
+    void stopServiceTasks();
+
     void reportAcknowledged(String taskArn, long reportNumber);
 
     /** Keeps credentials for a task; false if there is no such task. */

@@ -225,6 +225,19 @@ final class ControlPlaneSessionTest {
     }
 
     @Test
+    void onlyADeregisteredWorkerStopsItsServiceTasks() {
+        tasks.running.add(TASK);
+        connected();
+        plane.socket("acs").listener.closed("refused with status 503: no quorum");
+        time.advance(Duration.ofSeconds(10));
+        assertThat(tasks.running).containsExactly(TASK);
+
+        plane.socket("acs").listener.closed("refused with status 400: InactiveInstanceException");
+        time.settle();
+        assertThat(tasks.running).isEmpty();
+    }
+
+    @Test
     void aSilentSocketIsDroppedAndAnotherNodeIsAsked() {
         connected();
         var first = plane.socket("acs");

@@ -52,6 +52,11 @@ final class FakeTasks implements WorkerTasks {
     }
 
     @Override
+    public void stopServiceTasks() {
+        running.clear();
+    }
+
+    @Override
     public List<String> wantedRunning() {
         return running;
     }
