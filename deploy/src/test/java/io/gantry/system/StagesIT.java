@@ -37,7 +37,7 @@ import software.amazon.awssdk.services.ecs.model.Task;
  * each strategy, which takes ten minutes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("faults")
+@Tag("stages")
 final class StagesIT {
     private static final boolean FULL = "full".equals(System.getProperty("gantry.system"));
     private static final int DESIRED = 2;
