@@ -119,12 +119,15 @@ public final class BalancerServer {
     public Future<Void> stopListening(Side side, Duration grace) {
         return inOrder(
                 () -> {
+                    List<Future<?>> stopping = new ArrayList<>();
                     for (Binding binding : List.copyOf(frontends.keySet())) {
                         if (binding.side() == side) {
-                            Objects.requireNonNull(frontends.remove(binding)).shutdown(grace);
+                            stopping.add(
+                                    Objects.requireNonNull(frontends.remove(binding))
+                                            .shutdown(grace));
                         }
                     }
-                    return Future.succeededFuture();
+                    return Future.join(stopping);
                 });
     }
 

@@ -10,9 +10,12 @@ interface Frontend {
     /** Yields the bound port; the kernel chooses one for 0. */
     Future<Integer> listen(String address, int port);
 
-    /** Stops listening, and closes the remaining connections after a grace period. */
-    default void shutdown(Duration grace) {
-        close();
+    /**
+     * Stops listening, and closes the remaining connections after a grace period, which the future
+     * does not wait for.
+     */
+    default Future<?> shutdown(Duration grace) {
+        return close();
     }
 
     /** Applies to new requests and connections; the port and protocol stay the same. */

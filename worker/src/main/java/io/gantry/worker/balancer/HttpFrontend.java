@@ -41,6 +41,7 @@ final class HttpFrontend implements Frontend {
     private final Map<HttpConnection, ClientConnection> clients = new HashMap<>();
     private final @Nullable ListenerTls tls;
     private final HttpServer server;
+    private final ListeningSocket socket = new ListeningSocket();
     private RuleMatcher rules;
     private final Network front;
     private HttpSettings settings;
@@ -108,9 +109,9 @@ final class HttpFrontend implements Frontend {
     }
 
     @Override
-    public void shutdown(Duration grace) {
+    public Future<?> shutdown(Duration grace) {
         shuttingDown = true;
-        server.shutdown(grace);
+        return socket.close().andThen(_ -> server.shutdown(grace));
     }
 
     boolean isShuttingDown() {
@@ -122,6 +123,7 @@ final class HttpFrontend implements Frontend {
     }
 
     private void accept(HttpConnection connection) {
+        socket.accepted(Sockets.channel(connection));
         connection.exceptionHandler(Sockets::logFailure);
         if (!balancer.admits(front, "tcp", connection.remoteAddress().hostAddress(), port)) {
             connection.close();

@@ -7,6 +7,7 @@ import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.gantry.worker.balancer.core.Attributes;
 import io.gantry.worker.balancer.core.ProxyProtocol;
 import io.vertx.core.Future;
+import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
@@ -24,6 +25,7 @@ final class TcpFrontend implements Frontend {
     private final Network front;
     private final @Nullable ListenerTls tls;
     private final NetServer server;
+    private final ListeningSocket socket = new ListeningSocket();
     private Listener listener;
 
     TcpFrontend(Balancer balancer, Network front, Listener listener) {
@@ -73,11 +75,12 @@ final class TcpFrontend implements Frontend {
     }
 
     @Override
-    public void shutdown(Duration grace) {
-        server.shutdown(grace);
+    public Future<?> shutdown(Duration grace) {
+        return socket.close().andThen(_ -> server.shutdown(grace));
     }
 
     private void accept(NetSocket client) {
+        socket.accepted(((NetSocketInternal) client).channelHandlerContext().channel());
         Forward forward = listener.rules().getLast().forward();
         TargetGroup group = forward == null ? null : balancer.group(forward, null);
         if (group == null
