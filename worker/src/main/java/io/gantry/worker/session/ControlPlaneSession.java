@@ -26,6 +26,9 @@ public final class ControlPlaneSession {
 
     private static final String DEFAULT_CLUSTER = "default";
 
+    /** The refusal has no code of its own. */
+    private static final String DEREGISTERED = "instance is not registered with the cluster";
+
     private final SessionParts parts;
     private final AcsChannel acs;
     private final TcsChannel tcs;
@@ -128,13 +131,17 @@ public final class ControlPlaneSession {
             }
             case FrontEnd.Answer.Refused(var code, _) when isDefaultClusterMissing(code) ->
                     createCluster();
-            case FrontEnd.Answer.Refused(var code, var message) ->
-                    again(
-                            parts.tasks().containerInstanceArn() == null
-                                    ? code + ": " + message
-                                    : "%s: %s (if the control plane has forgotten this worker for"
-                                                    .formatted(code, message)
-                                            + " good, stop it and empty its data directory)");
+            case FrontEnd.Answer.Refused(var code, var message) -> {
+                if (message.contains(DEREGISTERED)) {
+                    parts.tasks().stopServiceTasks();
+                }
+                again(
+                        parts.tasks().containerInstanceArn() == null
+                                ? code + ": " + message
+                                : "%s: %s (if the control plane has forgotten this worker for"
+                                                .formatted(code, message)
+                                        + " good, stop it and empty its data directory)");
+            }
             case FrontEnd.Answer.Unavailable(var why) -> again(why);
         }
     }
