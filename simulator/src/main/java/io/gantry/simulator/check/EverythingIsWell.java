@@ -4,6 +4,7 @@ import io.gantry.common.model.TaskId;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.simulator.log.LogNode;
@@ -162,15 +163,24 @@ public final class EverythingIsWell {
             }
         }
         for (String id : found) {
-            if (!meant.contains(id) && !isPending(state, id)) {
+            if (!meant.contains(id) && !mayRun(state, id)) {
                 trouble.put(id, "task %s runs, and not for the cluster".formatted(id));
             }
         }
     }
 
-    private static boolean isPending(ClusterState state, String id) {
+    /** As in ECS, a standalone task keeps running on a machine that was deregistered by force. */
+    private static boolean mayRun(ClusterState state, String id) {
         return state.everywhere()
-                .map(each -> each.tasks().get(TaskId.parse(id)))
-                .anyMatch(task -> task != null && task.last() == Status.PENDING);
+                .anyMatch(
+                        each -> {
+                            Task task = each.tasks().get(TaskId.parse(id));
+                            Worker worker = task == null ? null : each.workers().get(task.worker());
+                            boolean deregistered =
+                                    worker != null && worker.status() == Worker.Status.INACTIVE;
+                            return task != null
+                                    && (task.last() == Status.PENDING
+                                            || (deregistered && task.service() == null));
+                        });
     }
 }

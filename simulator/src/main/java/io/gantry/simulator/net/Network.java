@@ -1,8 +1,8 @@
 package io.gantry.simulator.net;
 
 import io.gantry.simulator.time.Agenda;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
@@ -12,7 +12,10 @@ import java.util.SplittableRandom;
 public final class Network {
     private final Agenda agenda;
     private final SplittableRandom random;
-    private final Set<Way> cuts = new HashSet<>();
+
+    /** How many faults cut each way; it works again when all have healed. */
+    private final Map<Way, Integer> cuts = new HashMap<>();
+
     private Weather weather = Weather.FAIR;
 
     private record Way(String from, String to) {}
@@ -40,11 +43,11 @@ public final class Network {
 
     /** From now on nothing gets from one machine to the other; the way back stays as it is. */
     public void cut(String from, String to) {
-        cuts.add(new Way(from, to));
+        cuts.merge(new Way(from, to), 1, Integer::sum);
     }
 
     public void heal(String from, String to) {
-        cuts.remove(new Way(from, to));
+        cuts.computeIfPresent(new Way(from, to), (_, count) -> count == 1 ? null : count - 1);
     }
 
     public void healAll() {
@@ -52,7 +55,7 @@ public final class Network {
     }
 
     public boolean passes(String from, String to) {
-        return cuts.isEmpty() || !cuts.contains(new Way(from, to));
+        return cuts.isEmpty() || !cuts.containsKey(new Way(from, to));
     }
 
     boolean isLossy() {
