@@ -114,7 +114,8 @@ class ReconnectTest {
             assertThat(refusal.status()).isEqualTo(400);
             assertThat(refusal.body())
                     .contains("\"type\":\"InactiveInstanceException\"")
-                    .contains("\"message\":{\"message\":\"InactiveInstanceException");
+                    .contains("\"message\":{\"message\":\"InactiveInstanceException")
+                    .contains("It was deregistered.");
         }
     }
 
@@ -123,7 +124,9 @@ class ReconnectTest {
         String head = new Recording("demo").heads().get(1);
         RawHttp.Answer refusal = RawHttp.send(node.url, head, "");
         assertThat(refusal.status()).isEqualTo(400);
-        assertThat(refusal.body()).contains("InactiveInstanceException");
+        assertThat(refusal.body())
+                .contains("InactiveInstanceException")
+                .doesNotContain("deregistered");
     }
 
     @Test

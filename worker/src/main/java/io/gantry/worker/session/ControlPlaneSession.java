@@ -4,6 +4,7 @@ import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
+import io.gantry.common.acs.WorkerDeregistration;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
@@ -25,9 +26,6 @@ public final class ControlPlaneSession {
     private static final Logger log = LoggerFactory.getLogger(ControlPlaneSession.class);
 
     private static final String DEFAULT_CLUSTER = "default";
-
-    /** The refusal has no code of its own. */
-    private static final String DEREGISTERED = "instance is not registered with the cluster";
 
     private final SessionParts parts;
     private final AcsChannel acs;
@@ -132,7 +130,7 @@ public final class ControlPlaneSession {
             case FrontEnd.Answer.Refused(var code, _) when isDefaultClusterMissing(code) ->
                     createCluster();
             case FrontEnd.Answer.Refused(var code, var message) -> {
-                if (message.contains(DEREGISTERED)) {
+                if (message.contains(WorkerDeregistration.NOTICE)) {
                     parts.tasks().stopServiceTasks();
                 }
                 again(

@@ -1,5 +1,6 @@
 package io.gantry.worker.session;
 
+import io.gantry.common.acs.WorkerDeregistration;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import java.net.URI;
@@ -170,8 +171,8 @@ final class Link {
             return;
         }
         boolean inactive = why.contains("InactiveInstanceException");
-        if (inactive) {
-            // The worker is deregistered, and no lease ends the tasks that are not fenced.
+        if (why.contains(WorkerDeregistration.NOTICE)) {
+            // No lease ends the tasks that are not fenced.
             tasks.stopServiceTasks();
         }
         Duration pause = inactive ? INACTIVE_PAUSE : backoff.next();

@@ -232,8 +232,27 @@ final class ControlPlaneSessionTest {
         time.advance(Duration.ofSeconds(10));
         assertThat(tasks.running).containsExactly(TASK);
 
-        plane.socket("acs").listener.closed("refused with status 400: InactiveInstanceException");
+        String unknown = "refused with status 400: InactiveInstanceException";
+        plane.socket("acs").listener.closed(unknown);
+        time.advance(Duration.ofSeconds(70));
+        assertThat(tasks.running).containsExactly(TASK);
+
+        plane.socket("acs").listener.closed(unknown + ": It was deregistered.");
         time.settle();
+        assertThat(tasks.running).isEmpty();
+    }
+
+    @Test
+    void aRejectedRegistrationStopsServiceTasksOnlyAfterADeregistration() {
+        String error = "{\"__type\":\"ClientException\",\"message\":\"Not registered.%s\"}";
+        tasks.running.add(TASK);
+        plane.registerAnswer = new HttpAnswer(400, error.formatted(""));
+        session.start();
+        time.advance(Duration.ofMinutes(1));
+        assertThat(tasks.running).containsExactly(TASK);
+
+        plane.registerAnswer = new HttpAnswer(400, error.formatted(" It was deregistered."));
+        time.advance(Duration.ofMinutes(1));
         assertThat(tasks.running).isEmpty();
     }
 

@@ -9,6 +9,7 @@ import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.CommandLog.Committed;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
 import io.gantry.control.services.ecs.core.state.Worker.AgentVersion;
@@ -79,10 +80,9 @@ public final class CommandChannels {
         if (committed.reply() instanceof EcsReply.Connected(long session)) {
             return new Connected(namespace, worker, session, accessKeyId);
         }
+        String cause = ((Reply.Refused) committed.reply()).message();
         throw new UpgradeRefused(
-                400,
-                "InactiveInstanceException",
-                "InactiveInstanceException: the container instance is not active.");
+                400, "InactiveInstanceException", "InactiveInstanceException: " + cause);
     }
 
     /** The agent has left before its channel was open. */

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.common.acs.WorkerDeregistration;
 import io.gantry.common.model.WorkerId;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Present;
@@ -46,8 +47,8 @@ final class WorkerEdits {
         if (known == null
                 || known.status() == Worker.Status.INACTIVE
                 || !known.cluster().equals(register.cluster())) {
-            return Transaction.refused(
-                    Cause.WORKER_INACTIVE,
+            return inactive(
+                    known,
                     "The container instance is not registered with the cluster. Remove the agent's"
                             + " state to register it as a new one.");
         }
@@ -55,6 +56,13 @@ final class WorkerEdits {
         edit.fleet().changed(known);
         edit.touch(known.id());
         return new EcsReply.WorkerRegistered(known.id());
+    }
+
+    private static Reply inactive(@Nullable Worker worker, String message) {
+        boolean deregistered = worker != null && worker.status() == Worker.Status.INACTIVE;
+        return Transaction.refused(
+                Cause.WORKER_INACTIVE,
+                deregistered ? message + ' ' + WorkerDeregistration.NOTICE : message);
     }
 
     private Reply registerNew(RegisterWorker register) {
@@ -104,8 +112,7 @@ final class WorkerEdits {
     Reply connect(ConnectWorker connect) {
         Worker worker = edit.workerRows().get(connect.worker());
         if (worker == null || worker.status() == Worker.Status.INACTIVE) {
-            return Transaction.refused(
-                    Cause.WORKER_INACTIVE, "The container instance is not active.");
+            return inactive(worker, "The container instance is not active.");
         }
         edit.putWorker(
                 worker.connected(edit.sequence, connect.node(), connect.agent(), edit.nowMillis));
