@@ -91,8 +91,8 @@ public record ContentStore(
     }
 
     /**
-     * The same for the concatenation of some parts. If a blob of the range is missing, nothing is
-     * written, so that the caller can still answer with an error.
+     * The same for the concatenation of some parts. If {@link BlobStore#requireAllPresent} finds a
+     * blob missing, nothing is written, so that the caller can still answer with an error.
      */
     public void read(List<Content> parts, long offset, long length, OutputStream out)
             throws IOException {

@@ -19,7 +19,7 @@ public interface BlobStore {
     /** Fails as {@link #read} would if a blob is missing, where the store can tell that cheaply. */
     default void requirePresent(String id) throws IOException {}
 
-    /** The same for several blobs. */
+    /** The same for several blobs; a store may check only a sample. */
     default void requireAllPresent(List<String> ids) throws IOException {
         for (String id : ids) {
             requirePresent(id);

@@ -109,12 +109,13 @@ public final class ReplicatedBlobStore implements BlobStore {
     }
 
     /**
-     * Asks for a sample, because a node that has just joined lacks all the blobs of a large object.
+     * Asks only for the last ones, because a node that has just joined lacks all the blobs of a
+     * large object. Blobs are copied in order, so it is the end of an object that gets lost.
      */
     @Override
     public void requireAllPresent(List<String> ids) throws IOException {
         int probes = 0;
-        for (String id : ids) {
+        for (String id : ids.reversed()) {
             if (!local.contains(id) && probes++ < MAX_PROBES) {
                 requirePresent(id);
             }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +101,36 @@ class ReplicatedBlobStoreTest {
         peers.removeLast();
         Files.write(directory.resolve("a"), CONTENT);
         assertThat(store.read("a", 0, CONTENT.length)).isEqualTo(CONTENT);
+    }
+
+    @Test
+    void theLostEndOfALargeObjectIsFoundWithFewProbes() throws IOException {
+        var probed = new ArrayList<String>();
+        var peer =
+                new ReplicatedBlobStore.Peer() {
+                    @Override
+                    public CompletableFuture<?> replicate(String id) {
+                        return CompletableFuture.completedFuture(id);
+                    }
+
+                    @Override
+                    public byte[] fetch(String id) throws IOException {
+                        probed.add(id);
+                        if (id.equals("b999")) {
+                            throw new NoSuchFileException(id);
+                        }
+                        return CONTENT;
+                    }
+                };
+        var store =
+                new ReplicatedBlobStore(new DirectoryBlobStore(directory, 0), () -> List.of(peer));
+        List<String> ids = IntStream.range(0, 1_000).mapToObj(i -> "b" + i).toList();
+
+        store.requireAllPresent(ids.subList(0, 999));
+        assertThat(probed).hasSize(32);
+        assertThatIOException()
+                .isThrownBy(() -> store.requireAllPresent(ids))
+                .isInstanceOf(LostBlobException.class);
     }
 
     @Test
