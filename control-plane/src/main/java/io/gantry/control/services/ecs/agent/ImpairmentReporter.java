@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class ImpairmentReporter {
-    /** Limits a flapping worker to two log entries in this time. */
+    /** A worker that keeps failing and recovering causes two log entries in this time. */
     private static final long MIN_IMPAIRED_MILLIS = 15_000;
 
     private static final int MAX_REASON_LENGTH = 200;

@@ -11,7 +11,6 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Records that a worker is impaired, and frees services of the tasks that it cannot start. */
@@ -40,7 +39,9 @@ final class ImpairmentEdits {
         }
         String reason = set.reason();
         Impairment known = worker.impairment();
-        if (!Objects.equals(reason, known == null ? null : known.reason())) {
+        if (reason != null && known != null) {
+            edit.putWorker(worker.with(new Impairment(reason, known.sinceMillis())));
+        } else if (reason != null || known != null) {
             Worker next =
                     worker.with(reason == null ? null : new Impairment(reason, edit.nowMillis));
             edit.putWorker(next);

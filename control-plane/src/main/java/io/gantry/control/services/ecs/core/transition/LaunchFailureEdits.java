@@ -107,7 +107,7 @@ final class LaunchFailureEdits {
         boolean repeated = earlier != null && task.times().createdAt() > earlier.firstAtMillis();
         LaunchFailures row = known.plus(task, edit.nowMillis);
         if (repeated && !row.confirmed() && !worker.failing() && startedOnlyElsewhere(task)) {
-            edit.tx.put(LaunchFailures.TABLE, row);
+            // Not stored in the row, from which a later start would charge it again.
             blame(worker.id(), 1, LaunchFailures.errorOf(task));
             return new Verdict(0, true);
         }

@@ -226,6 +226,35 @@ class BrokenWorkerTest {
     }
 
     @Test
+    void aChangedReasonDoesNotDelayTheStopOfPendingTasks() {
+        WorkerId worker = worker(4);
+        hanging.add(worker);
+        service(good, 2, _ -> {});
+        seconds(1);
+        lab.apply(new SetImpairment(worker, FULL));
+        seconds(20);
+        lab.apply(new SetImpairment(worker, "its engine is gone"));
+        seconds(15);
+
+        assertThat(lab.state().tasks().values()).hasSize(2).noneMatch(Task::wanted);
+        assertThat(why(worker)).containsExactly("is impaired: its engine is gone");
+    }
+
+    @Test
+    void aWorkerIsChargedWithEachFailureOnce() {
+        WorkerId broken = failingWorker(10);
+        worker(1);
+        service(good, 2, _ -> {});
+        seconds(30);
+        worker(1);
+        seconds(20);
+
+        assertThat(lab.service().primary().running()).isEqualTo(2);
+        assertThat(lab.machine(broken).failedStarts().count())
+                .isBetween(3, (int) lab.state().tasksOn(broken).count());
+    }
+
+    @Test
     void failuresOnAnImpairedWorkerDoNotCount() {
         WorkerId worker = failingWorker(10);
         hanging.add(worker);
