@@ -52,17 +52,16 @@ final class BreakerTrips implements Invariant {
     private static void check(
             Service service, @Nullable ServiceDeployment was, ServiceDeployment now) {
         Deployment deployment = service.deployment(now.target());
-        // A user's request to stop takes precedence over a failure that follows it.
-        if (was == null
-                || was.trial().tripped()
-                || was.times().stopped() != 0
-                || deployment == null) {
+        if (was == null || was.trial().tripped() || deployment == null) {
             return;
         }
         int threshold = Math.clamp(Math.ceilDiv(service.desiredCount(), 2), 3, 200);
         boolean tooMany = now.trial().failures() >= threshold;
+        // A user's request to stop takes precedence over a failure that follows it.
+        boolean stopped = was.times().stopped() != 0 && !now.trial().tripped();
         unless(
                 now.trial().tripped() == tooMany
+                        || stopped
                         || now.trial().failures() == was.trial().failures(),
                 "%s: %d failures, threshold %d, tripped: %s",
                 now.key(),

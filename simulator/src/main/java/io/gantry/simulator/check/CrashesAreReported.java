@@ -48,8 +48,14 @@ final class CrashesAreReported implements Invariant {
                 service.key(),
                 task.id());
         Deployment deployment = service.deployment(task.deployment());
+        Service before = step.before().services().get(service.key());
+        // A rollback to the task's deployment resets its count.
+        boolean restarted =
+                before != null
+                        && before.primary().number() != task.deployment()
+                        && service.primary().number() == task.deployment();
         unless(
-                deployment == null || deployment.failed() > 0,
+                deployment == null || restarted || deployment.failed() > 0,
                 "%s does not count the crash of %s",
                 service.key(),
                 task.id());

@@ -169,7 +169,10 @@ public final class EverythingIsWell {
         }
     }
 
-    /** As in ECS, a standalone task keeps running on a machine that was deregistered by force. */
+    /**
+     * As in ECS, a standalone task keeps running on a machine that was deregistered by force. An
+     * earlier request to stop it may never have reached the machine.
+     */
     private static boolean mayRun(ClusterState state, String id) {
         return state.everywhere()
                 .anyMatch(
