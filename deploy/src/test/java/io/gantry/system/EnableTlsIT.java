@@ -23,7 +23,7 @@ final class EnableTlsIT {
     private static final String DEFINITION =
             """
             {"family":"hello","executionRoleArn":"arn:aws:iam::000000000000:role/execution",
-             "containerDefinitions":[{"name":"main","image":"any","memory":16,
+             "containerDefinitions":[{"name":"main","image":"host","memory":16,
               "command":["sh","-c","echo got $GREETING; exec sleep 600"],
               "secrets":[{"name":"GREETING","valueFrom":"/greeting"}],
               "logConfiguration":{"logDriver":"awslogs","options":{"awslogs-group":"hello",
