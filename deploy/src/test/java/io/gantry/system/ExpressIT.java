@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
 @Tag("services")
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class ExpressIT {
-    private static final String REGION = "ap-south-2";
+    private static final String REGION = "eu-central-2";
 
     private EcsClient ecs;
 
