@@ -84,10 +84,15 @@ install_cdk() {
 
 install_seaweedfs() {
     conda_install seaweedfs seaweedfs
+    require_commands fusermount:fuse3
 }
 
 install_podman() {
     conda_install podman podman
+}
+
+install_skopeo() {
+    require_commands skopeo:skopeo
 }
 
 install_terraform5() {
