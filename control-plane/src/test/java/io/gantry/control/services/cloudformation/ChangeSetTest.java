@@ -34,6 +34,10 @@ class ChangeSetTest {
     private final CloudFormationClient client = stacks.client;
 
     private DescribeChangeSetResponse create(ChangeSetType type, String name) {
+        return create("c", type, name);
+    }
+
+    private DescribeChangeSetResponse create(String changeSet, ChangeSetType type, String name) {
         Parameter value =
                 Parameter.builder()
                         .parameterKey("Name")
@@ -44,7 +48,7 @@ class ChangeSetTest {
                 client.createChangeSet(
                                 r ->
                                         r.stackName("s")
-                                                .changeSetName("c")
+                                                .changeSetName(changeSet)
                                                 .changeSetType(type)
                                                 .templateBody(TEMPLATE)
                                                 .parameters(value))
@@ -98,6 +102,19 @@ class ChangeSetTest {
         assertThat(stacks.await("s").ids())
                 .containsOnlyKeys("Group", "Pointer", "Same")
                 .containsEntry("Group", "b");
+    }
+
+    @Test
+    void theCliCanDeployInTheSecondOfADeploymentWithoutChanges() {
+        String name = "awscli-cloudformation-package-deploy-1798392591";
+        create(ChangeSetType.CREATE, "a");
+        execute();
+        assertThat(create(name, ChangeSetType.UPDATE, "a").status())
+                .isEqualTo(ChangeSetStatus.FAILED);
+
+        assertThat(changes(create(name, ChangeSetType.UPDATE, "b"))).contains("Modify Group True");
+        assertThatThrownBy(() -> create(name, ChangeSetType.UPDATE, "c"))
+                .isInstanceOf(AlreadyExistsException.class);
     }
 
     @Test

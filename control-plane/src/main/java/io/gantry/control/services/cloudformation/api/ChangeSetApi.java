@@ -64,6 +64,7 @@ import software.amazon.awssdk.services.cloudformation.model.Tag;
 
 /** Serves change sets. One is complete when its creation is answered. */
 public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
+    private static final String CLI_PREFIX = "awscli-cloudformation-package-deploy-";
     private static final String NO_CHANGES =
             "The submitted information didn't contain changes. Submit different information to create a change set.";
 
@@ -162,15 +163,22 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
         var add =
                 new StackCommands.CreateChangeSet(
                         row, stack == null ? 0 : stack.progress().version());
+        Command before =
+                stack == null
+                        ? new StackCommands.Create(header, operation, false, true)
+                        : taken != null && isReplaceable(taken)
+                                ? new StackCommands.DeleteChangeSet(taken.key())
+                                : null;
         return (Accepted)
-                context.commit(
-                        stack != null
-                                ? add
-                                : Command.Atomic.of(
-                                        List.of(
-                                                new StackCommands.Create(
-                                                        header, operation, false, true),
-                                                add)));
+                context.commit(before == null ? add : Command.Atomic.of(List.of(before, add)));
+    }
+
+    /**
+     * The AWS CLI's {@code deploy} names a change set after the current second and leaves an empty
+     * one behind. Unlike AWS, Gantry answers soon enough for the next one to get the same name.
+     */
+    private static boolean isReplaceable(ChangeSetRow row) {
+        return NO_CHANGES.equals(row.failure()) && row.name().startsWith(CLI_PREFIX);
     }
 
     private static void validateType(CreateChangeSetRequest request, @Nullable StackRow stack) {
