@@ -68,9 +68,10 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
         long age = run.node().clock().nowMillis() - change.startedAtMillis();
         // A nested stack that is being updated could not be rolled back yet.
         // Only its response tells what a custom resource has created.
+        // A former leader may have made calls whose results only a repetition of the step stores.
         if (cancelled
                 && !StackState.isCustom(instance.type())
-                && change.step() != Step.CALL
+                && change.step() == Step.STABILIZE
                 && change.action() != Action.DELETE
                 && !(change.action() == Action.UPDATE
                         && instance.type().equals(StackState.STACK_TYPE))) {

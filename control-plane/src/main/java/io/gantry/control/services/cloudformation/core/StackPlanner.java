@@ -14,7 +14,7 @@ public final class StackPlanner {
      * The next steps of a phase.
      *
      * @param ready the resources that are changing or can begin to; empty once the phase is over
-     * @param cancelled whether creations and updates end as soon as their resource has an id
+     * @param cancelled whether creations and updates end without waiting for their resource
      */
     public record Plan(List<ResourceRow> ready, boolean cancelled) {}
 
