@@ -9,6 +9,7 @@ import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.worker.core.TaskReport;
+import io.gantry.worker.journal.JournalException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
@@ -170,7 +171,12 @@ public final class ControlPlaneSession {
         if (stopped) {
             return;
         }
-        parts.tasks().registered(arn);
+        try {
+            parts.tasks().registered(arn);
+        } catch (JournalException failure) {
+            again(String.valueOf(failure.getMessage()));
+            return;
+        }
         log.atInfo()
                 .addKeyValue("instance", arn)
                 .addKeyValue("cluster", parts.settings().cluster())

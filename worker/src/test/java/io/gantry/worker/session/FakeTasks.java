@@ -84,6 +84,9 @@ final class FakeTasks implements WorkerTasks {
 
     @Override
     public void registered(String containerInstanceArn) {
+        if (failure != null) {
+            throw failure;
+        }
         instance = containerInstanceArn;
     }
 

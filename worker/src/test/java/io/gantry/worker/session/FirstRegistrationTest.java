@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.Resources;
 import io.gantry.common.time.VirtualTime;
+import io.gantry.worker.journal.JournalException;
 import io.gantry.worker.session.Transport.HttpAnswer;
 import java.io.FileNotFoundException;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
@@ -29,6 +31,10 @@ final class FirstRegistrationTest {
     private final AtomicBoolean keyIsThere = new AtomicBoolean(true);
 
     private ControlPlaneSession session(String cluster) {
+        return session(cluster, new FakeTasks());
+    }
+
+    private ControlPlaneSession session(String cluster, FakeTasks tasks) {
         return new ControlPlaneSession(
                 new SessionSettings(
                         List.of(URI.create("http://a:8700")),
@@ -45,7 +51,7 @@ final class FirstRegistrationTest {
                 time,
                 time,
                 random,
-                new FakeTasks());
+                tasks);
     }
 
     private AccessKey key() {
@@ -77,6 +83,20 @@ final class FirstRegistrationTest {
                 .filteredOn(call -> call.operation().equals("RegisterContainerInstance"))
                 .extracting(call -> call.body().path("clientToken").asString())
                 .containsExactly("a1b2", "a1b2");
+    }
+
+    @Test
+    void registersAgainUntilItsDiskTakesItsName() {
+        var tasks = new FakeTasks();
+        tasks.failure = new JournalException("the disk is full", new IOException());
+        session("demo", tasks).start();
+        time.advance(Duration.ofSeconds(30));
+        assertThat(plane.operations()).containsOnly("RegisterContainerInstance");
+
+        tasks.failure = null;
+        time.advance(Duration.ofMinutes(2));
+        assertThat(tasks.instance).isNotNull();
+        assertThat(plane.socket("acs").closed).isFalse();
     }
 
     @Test
