@@ -42,7 +42,11 @@ public final class Simulation {
     /** Whatever exceeds that goes round in circles. */
     private static final int MOST_PER_SECOND = 1_000_000;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(30);
+    /**
+     * A slowed pull, and then a large service that starts one task at a time, take over half of it.
+     */
+    private static final Duration PATIENCE = Duration.ofHours(1);
+
     private static final Duration LOOK = Duration.ofSeconds(10);
 
     private final Plan plan;

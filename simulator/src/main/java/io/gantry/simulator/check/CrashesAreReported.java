@@ -42,13 +42,17 @@ final class CrashesAreReported implements Invariant {
                 || now - task.times().startedAt() >= DescribedService.UNCHECKED_HEALTHY_MILLIS) {
             return;
         }
+        Service before = step.before().services().get(service.key());
+        // An event is not repeated while it is listed, and this step may push it off the list.
         unless(
-                described.hasEvent("exit"),
+                described.hasEvent("exit")
+                        || (before != null
+                                && new DescribedService(step.before(), before, now)
+                                        .hasEvent("exit")),
                 "%s has no event about the crash of %s",
                 service.key(),
                 task.id());
         Deployment deployment = service.deployment(task.deployment());
-        Service before = step.before().services().get(service.key());
         // A rollback to the task's deployment resets its count.
         boolean restarted =
                 before != null
