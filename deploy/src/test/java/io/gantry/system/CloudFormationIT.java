@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.ssm.SsmClient;
 
 /** The example template with real containers: created, updated, rolled back and deleted. */
 final class CloudFormationIT {
-    private static final String REGION = "ap-northeast-3";
+    private static final String REGION = "ap-northeast-2";
     private static final Path TEMPLATE =
             Path.of("../examples/cloudformation/web.yaml").toAbsolutePath();
     private static final String MISSING_IMAGE = "127.0.0.1:1/missing:1";

@@ -30,7 +30,7 @@ final class S3IT {
     @Test
     void provider6ReadsAndChangesTheTagsOfABucket(@TempDir Path directory) throws Exception {
         var stack = new Terraform("s3", 6, REGION, directory);
-        stack.resolve("000000000000.127.0.0.1");
+        stack.resolveS3Control();
         stack.apply();
         assertThat(tags(stack, directory)).isEqualTo("team\tweb");
         stack.apply("-var", "tags={tier=\"gold\"}");

@@ -146,8 +146,13 @@ final class ServicesExample {
         List<String> before = discover(namespace, "back");
         assertThat(before).hasSize(2);
 
+        var oldAnswers = new HashSet<String>();
+        Patiently.awaitTrue(
+                "an answer of each task",
+                () -> oldAnswers.add(body(client, url)) && oldAnswers.size() == 2);
+
         ecs.stopTask(r -> r.cluster(cluster).task(before.getFirst()));
-        var answers = new HashSet<String>();
+        var answers = new HashSet<>(oldAnswers);
         Patiently.awaitTrue(
                 "the replacement of a task",
                 () -> {
@@ -168,7 +173,7 @@ final class ServicesExample {
                 () -> {
                     String answer = body(client, url);
                     assertThat(answer).startsWith("dns-back on ");
-                    return !answers.contains(answer);
+                    return !oldAnswers.contains(answer);
                 });
     }
 

@@ -30,6 +30,7 @@ final class SharedInstallation {
     static final String IMAGE = "gantry-sample:latest";
 
     private static final int PORTS = 50;
+    private static final int MAX_REPORTED_CHARS = 4000;
     private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(10);
     private static SharedInstallation started;
 
@@ -139,7 +140,13 @@ final class SharedInstallation {
         boolean ended = process.waitFor(SCRIPT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         process.destroyForcibly();
         String text = Files.readString(output);
-        assertThat(ended && process.exitValue() == 0).as("%s%n%s", List.of(command), text).isTrue();
+        assertThat(ended && process.exitValue() == 0)
+                .as(
+                        "%s ends with this; all its output is in %s:%n%s",
+                        List.of(command),
+                        output,
+                        text.substring(Math.max(0, text.length() - MAX_REPORTED_CHARS)))
+                .isTrue();
         return text;
     }
 }

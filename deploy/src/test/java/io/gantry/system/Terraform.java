@@ -40,11 +40,12 @@ final class Terraform {
     }
 
     /**
-     * Runs later commands in a mount namespace where only localhost and this name resolve, to the
-     * loopback.
+     * Runs later commands in a mount namespace where only localhost and S3 Control's name resolve,
+     * to the loopback. Provider 6 needs that name for a bucket's tags.
      */
-    void resolve(String name) throws IOException {
-        Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost " + name + "\n");
+    void resolveS3Control() throws IOException {
+        Files.writeString(
+                directory.resolve("hosts"), "127.0.0.1 localhost 000000000000.127.0.0.1\n");
         Files.writeString(directory.resolve("nsswitch.conf"), "hosts: files\n");
         wrapper =
                 List.of(

@@ -93,6 +93,7 @@ final class TerraformIT {
     private static void applyAndDestroy(String stack, int provider, Path directory)
             throws Exception {
         var terraform = new Terraform(stack, provider, "eu-central-1", directory);
+        terraform.resolveS3Control();
         terraform.apply();
         terraform.destroy();
     }
