@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class WorkerEdits {
     private static final long INACTIVE_KEPT_MILLIS = 60L * 60 * 1000;
 
+    /** A lost worker that returns stops its service tasks only if its row says to. */
+    private static final long LOST_KEPT_MILLIS = 30L * 24 * 60 * 60 * 1000;
+
     private final Transaction edit;
 
     WorkerEdits(Transaction edit) {
@@ -229,7 +232,12 @@ final class WorkerEdits {
             edit.due(INACTIVE_KEPT_MILLIS, EcsDeadline.FORGET_WORKER, id);
             return;
         }
-        edit.tx.remove(EcsTables.WORKERS, id);
+        long remaining = worker.lostAtMillis() + LOST_KEPT_MILLIS - edit.nowMillis;
+        if (edit.tx.level() >= Policy.SELECTIVE_FENCING_LEVEL && worker.lost() && remaining > 0) {
+            edit.due(remaining, EcsDeadline.FORGET_WORKER, id);
+        } else {
+            edit.tx.remove(EcsTables.WORKERS, id);
+        }
         Volumes.forgetWorker(edit.tx, id);
     }
 }

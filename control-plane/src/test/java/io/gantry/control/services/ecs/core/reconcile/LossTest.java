@@ -15,6 +15,7 @@ import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +71,17 @@ class LossTest {
         before.forEach(task -> lab.observe(task.id(), Status.RUNNING, null));
         assertThat(on(first)).allMatch(task -> task.last() == Status.STOPPED);
         Audit.check(lab.state());
+    }
+
+    @Test
+    void aLostWorkerIsKnownAsDeregisteredForThirtyDays() {
+        lab.apply(new Command.RaiseLevel(3));
+        goAway(first, 60_000);
+        lab.apply(new InstanceCommand.DeregisterWorker(first, true));
+        lab.pass(Duration.ofDays(29));
+        assertThat(lab.machine(first).status().name()).isEqualTo("INACTIVE");
+        lab.pass(Duration.ofDays(2));
+        assertThat(lab.state().workers().get(first)).isNull();
     }
 
     @Test
