@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
+import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.Changes;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.kernel.state.State;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.iam.IamClient;
@@ -91,6 +94,23 @@ class StackSafetyTest {
                 .singleElement()
                 .asString()
                 .contains("exceed 262144 characters");
+    }
+
+    @Test
+    void aResourceIsRecordedAlthoughTheStoreFillsDuringItsCreation() {
+        var limits = node.context.storage().limits();
+        String id = stacks.begin("s", GROUP.formatted("a"));
+        node.log.addListener(
+                new Replica.Listener() {
+                    @Override
+                    public void applied(State state, Changes changes) {
+                        limits.measured(limits.quotaBytes());
+                    }
+
+                    @Override
+                    public void restored(State state) {}
+                });
+        assertThat(stacks.await(id).succeeded().ids()).containsEntry("Logs", "a");
     }
 
     @Test

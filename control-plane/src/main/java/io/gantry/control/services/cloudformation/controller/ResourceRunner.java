@@ -145,7 +145,9 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
         return run.transitions(row)
                 .withResult(
                         context.id(),
-                        same ? instance.attributes() : run.documents().write(context.attributes()));
+                        same
+                                ? instance.attributes()
+                                : run.documents().writeAttributes(context.attributes()));
     }
 
     private ResourceContext context(

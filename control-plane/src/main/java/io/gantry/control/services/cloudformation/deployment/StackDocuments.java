@@ -23,6 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class StackDocuments {
     private static final long MAX_CACHED_BYTES = 4 << 20;
     private static final int ENTRY_BYTES = 200;
+    private static final long MAX_OVER_QUOTA_BYTES = 64 << 20;
     private static final String LOST =
             "A document of the stack was lost with the nodes that stored it. Delete the stack; if that fails, repeat it with the deletion mode FORCE_DELETE_STACK.";
 
@@ -35,10 +36,21 @@ public final class StackDocuments {
     }
 
     public Content writeText(String text) {
+        return writeText(text, 0);
+    }
+
+    /** May exceed the store's quota, because a resource that was created must be recorded. */
+    public Content writeAttributes(ObjectNode attributes) {
+        return writeText(attributes.toString(), MAX_OVER_QUOTA_BYTES);
+    }
+
+    private Content writeText(String text, long overQuotaBytes) {
         try {
             Content content =
                     node.contents()
-                            .write(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+                            .write(
+                                    new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)),
+                                    overQuotaBytes);
             remember(content, text);
             return content;
         } catch (IOException failure) {
