@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -109,16 +110,20 @@ public final class ReplicatedBlobStore implements BlobStore {
     }
 
     /**
-     * Asks only for the last ones, because a node that has just joined lacks all the blobs of a
-     * large object. Blobs are copied in order, so it is the end of an object that gets lost.
+     * Asks for the last one and an even sample of the others, because a node that has just joined
+     * lacks all the blobs of a large object.
      */
     @Override
     public void requireAllPresent(List<String> ids) throws IOException {
-        int probes = 0;
-        for (String id : ids.reversed()) {
-            if (!local.contains(id) && probes++ < MAX_PROBES) {
-                requirePresent(id);
+        var absent = new ArrayList<String>();
+        for (String id : ids) {
+            if (!local.contains(id)) {
+                absent.add(id);
             }
+        }
+        int step = Math.ceilDiv(absent.size(), MAX_PROBES);
+        for (int index = absent.size() - 1; index >= 0; index -= step) {
+            requirePresent(absent.get(index));
         }
     }
 
