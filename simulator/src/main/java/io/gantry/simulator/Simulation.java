@@ -42,11 +42,7 @@ public final class Simulation {
     /** Whatever exceeds that goes round in circles. */
     private static final int MOST_PER_SECOND = 1_000_000;
 
-    /**
-     * A slowed pull, and then a large service that starts one task at a time, take over half of it.
-     */
-    private static final Duration PATIENCE = Duration.ofHours(1);
-
+    private static final Duration PATIENCE = Duration.ofMinutes(30);
     private static final Duration LOOK = Duration.ofSeconds(10);
 
     private final Plan plan;
@@ -204,10 +200,13 @@ public final class Simulation {
     private void settle() {
         var well = new EverythingIsWell();
         long end = world.agenda().nowNanos() + PATIENCE.toNanos();
+        long limit;
         do {
             live(world.agenda().nowNanos() + LOOK.toNanos());
             well.look(world);
-        } while (failure == null && world.agenda().nowNanos() < end && !well.isSo());
+            // A service that starts one task at a time gets twice as long, while it progresses.
+            limit = well.isChanging() ? end + PATIENCE.toNanos() : end;
+        } while (failure == null && world.agenda().nowNanos() < limit && !well.isSo());
         if (failure == null) {
             well.check(world);
             checks.settled(world);

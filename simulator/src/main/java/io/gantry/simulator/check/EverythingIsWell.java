@@ -30,6 +30,7 @@ public final class EverythingIsWell {
     private final Leftovers leftovers = new Leftovers(excuses);
     private final Map<String, Trouble> troubles = new TreeMap<>();
     private int looks;
+    private int changedAtLook;
 
     /**
      * Something that is not as it should be.
@@ -46,6 +47,9 @@ public final class EverythingIsWell {
         found.forEach(
                 (what, text) -> {
                     Trouble known = troubles.get(what);
+                    if (known != null && known.looks() >= LASTING && !known.text().equals(text)) {
+                        changedAtLook = looks;
+                    }
                     troubles.put(what, new Trouble(text, known == null ? 1 : known.looks() + 1));
                 });
     }
@@ -53,6 +57,11 @@ public final class EverythingIsWell {
     /** Whether nothing is wrong, or nothing for long. */
     public boolean isSo() {
         return troubles.isEmpty() || (looks >= LASTING && lasting().isEmpty());
+    }
+
+    /** Whether a lasting trouble has changed recently. */
+    public boolean isChanging() {
+        return looks - changedAtLook < LASTING;
     }
 
     private List<String> lasting() {
