@@ -122,6 +122,10 @@ data-dir: /var/lib/gantry/control-plane
 # for gantry:fencing=on or gantry:volume-lost=latest-snapshot.
 #worker-on-return: keep-returned
 
+# Not set by default. A task that asks for one of these guarantees is placed only on a worker that
+# enforces it. The same on all nodes.
+#required-guarantees: [volume-encryption, ephemeral-storage, traffic-encryption]
+
 # Addresses of life-cycle hooks of deployments that name a function: its name=where it is asked.
 # The same on all nodes.
 #functions:

@@ -2,6 +2,7 @@ package io.gantry.control;
 
 import io.gantry.common.config.Amount;
 import io.gantry.common.config.Settings;
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.machines.MachinesConfig;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param throttling how many requests there may be
  * @param records what this node remembers of the past
  * @param dnsDomain the domain of the names of new load balancers; null if they get none
+ * @param requiredGuarantees as in {@link Policy}; the same on all nodes, as the leader's count
  */
 public record ControlPlaneConfig(
         String node,
@@ -71,7 +73,8 @@ public record ControlPlaneConfig(
         PrometheusConfig prometheus,
         MachinesConfig machines,
         TlsConfig tls,
-        RaftConfig.Timing raftTiming) {
+        RaftConfig.Timing raftTiming,
+        List<HostGuarantee> requiredGuarantees) {
     private static final Duration SHORTEST_RETENTION = Duration.ofHours(1);
     private static final Duration LONGEST_RETENTION = Duration.ofDays(30);
     private static final int DEFAULT_BASE_PORT = 8700;
@@ -82,6 +85,7 @@ public record ControlPlaneConfig(
     public ControlPlaneConfig {
         peers = List.copyOf(peers);
         join = List.copyOf(join);
+        requiredGuarantees = List.copyOf(requiredGuarantees);
         functions = Map.copyOf(functions);
     }
 
@@ -314,7 +318,8 @@ public record ControlPlaneConfig(
                 PrometheusConfig.from(settings, account),
                 MachinesConfig.from(settings),
                 TlsConfig.from(settings),
-                ElectionConfig.from(settings));
+                ElectionConfig.from(settings),
+                settings.list("REQUIRED_GUARANTEES", HostGuarantee::parse));
     }
 
     /** {@code NAME=URL} each. */
@@ -374,7 +379,8 @@ public record ControlPlaneConfig(
                 losses.lostAfterMillis(),
                 losses.onReturn() == OnReturn.KEEP_RETURNED,
                 limits.quotas(),
-                losses.fencing() == Fencing.AUTO);
+                losses.fencing() == Fencing.AUTO,
+                requiredGuarantees);
     }
 
     /** This node among the peers. */

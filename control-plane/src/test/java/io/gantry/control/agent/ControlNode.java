@@ -119,7 +119,8 @@ final class ControlNode implements AutoCloseable {
                         PrometheusConfig.NONE,
                         MachinesConfig.NONE,
                         TlsConfig.DEFAULT,
-                        RaftConfig.Timing.DEFAULT);
+                        RaftConfig.Timing.DEFAULT,
+                        List.of());
         return new ControlNode(url, ControlPlane.start(config));
     }
 

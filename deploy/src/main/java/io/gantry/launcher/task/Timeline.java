@@ -1,6 +1,7 @@
 package io.gantry.launcher.task;
 
 import io.gantry.common.model.Arn;
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.launcher.text.ForeignArns;
 import io.gantry.launcher.text.ShortText;
 import io.gantry.launcher.text.Table;
@@ -38,6 +39,16 @@ record Timeline(List<Step> steps) {
     static Timeline of(Task task, List<ServiceEvent> events) {
         var steps = new ArrayList<Step>();
         add(steps, task.createdAt(), "created, for " + who(task));
+        for (HostGuarantee each : HostGuarantee.values()) {
+            if (task.attributes().stream()
+                    .anyMatch(attribute -> each.notEnforcedAttribute().equals(attribute.name()))) {
+                add(
+                        steps,
+                        task.createdAt(),
+                        "not enforced on this worker: %s (see gantry doctor there)"
+                                .formatted(each.description()));
+            }
+        }
         add(steps, task.pullStartedAt(), "pull of images started");
         add(steps, task.pullStoppedAt(), "pull of images stopped");
         add(steps, task.startedAt(), "started");

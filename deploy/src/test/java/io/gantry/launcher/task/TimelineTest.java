@@ -8,6 +8,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ecs.model.Attribute;
 import software.amazon.awssdk.services.ecs.model.Container;
 import software.amazon.awssdk.services.ecs.model.ServiceEvent;
 import software.amazon.awssdk.services.ecs.model.Task;
@@ -40,6 +41,27 @@ final class TimelineTest {
                                     .build(),
                             Container.builder().name("log").lastStatus("STOPPED").build())
                     .build();
+
+    @Test
+    void aGuaranteeThatIsNotEnforcedFollowsTheCreation() {
+        Task task =
+                STOPPED.toBuilder()
+                        .attributes(
+                                Attribute.builder()
+                                        .name("ecs.cpu-architecture")
+                                        .value("arm64")
+                                        .build(),
+                                Attribute.builder()
+                                        .name("gantry.not-enforced.volume-encryption")
+                                        .build())
+                        .build();
+        assertThat(Timeline.of(task, List.of()).steps())
+                .extracting(Timeline.Step::what)
+                .containsSequence(
+                        "created, for service:web, by ecs-svc/7",
+                        "not enforced on this worker: the encryption of EBS volumes (see gantry doctor there)",
+                        "pull of images started");
+    }
 
     @Test
     void theLifeOfATaskIsToldInOrderWithItsReasons() {

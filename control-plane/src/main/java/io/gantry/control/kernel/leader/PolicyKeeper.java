@@ -5,6 +5,7 @@ import io.gantry.control.kernel.state.Command.SetPolicy;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.Quotas;
 import io.gantry.control.kernel.state.State;
+import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,9 @@ public final class PolicyKeeper {
         Policy wanted = state.level() < Quotas.LEVEL ? configured.withQuotas(Map.of()) : configured;
         if (state.level() < Policy.SELECTIVE_FENCING_LEVEL) {
             wanted = wanted.withSelectiveFencing(false);
+        }
+        if (state.level() < Policy.GUARANTEES_LEVEL) {
+            wanted = wanted.withRequiredGuarantees(List.of());
         }
         if (state.policy().equals(wanted)) {
             return;

@@ -1,6 +1,8 @@
 package io.gantry.control.kernel.state;
 
+import io.gantry.common.model.HostGuarantee;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param quotas the maxima that the operator has set, by name; null for none. See {@link Quotas}
  * @param selectiveFencing whether only the tasks that must not run twice are fenced. If neither
  *     this nor {@code keepReturned} is set, as before feature level 3, all service tasks are
+ * @param requiredGuarantees those that a task is not placed without, if it asks for them; null for
+ *     none
  */
 public record Policy(
         long stoppedTaskRetentionMillis,
@@ -26,9 +30,13 @@ public record Policy(
         long lostAfterMillis,
         boolean keepReturned,
         @Nullable Map<String, Integer> quotas,
-        boolean selectiveFencing) {
+        boolean selectiveFencing,
+        @Nullable List<HostGuarantee> requiredGuarantees) {
     /** The feature level from which a running task can gain or lose its lease. */
     public static final int SELECTIVE_FENCING_LEVEL = 3;
+
+    /** The feature level from which all nodes know {@link #requiredGuarantees}. */
+    public static final int GUARANTEES_LEVEL = 3;
 
     private static final long RETENTION_MILLIS = 60L * 60 * 1000;
     private static final long DISCONNECTED_MILLIS = 15_000;
@@ -54,7 +62,8 @@ public record Policy(
                 lostAfterMillis,
                 keepReturned,
                 null,
-                false);
+                false,
+                null);
     }
 
     public Policy withQuotas(Map<String, Integer> changed) {
@@ -64,7 +73,8 @@ public record Policy(
                 lostAfterMillis,
                 keepReturned,
                 changed,
-                selectiveFencing);
+                selectiveFencing,
+                requiredGuarantees);
     }
 
     public Policy withSelectiveFencing(boolean selective) {
@@ -74,7 +84,19 @@ public record Policy(
                 lostAfterMillis,
                 keepReturned,
                 quotas,
-                selective);
+                selective,
+                requiredGuarantees);
+    }
+
+    public Policy withRequiredGuarantees(List<HostGuarantee> required) {
+        return new Policy(
+                stoppedTaskRetentionMillis,
+                disconnectedAfterMillis,
+                lostAfterMillis,
+                keepReturned,
+                quotas,
+                selectiveFencing,
+                required);
     }
 
     public Policy {
@@ -82,6 +104,10 @@ public record Policy(
                 quotas == null || quotas.isEmpty()
                         ? null
                         : Collections.unmodifiableMap(new TreeMap<>(quotas));
+        requiredGuarantees =
+                requiredGuarantees == null || requiredGuarantees.isEmpty()
+                        ? null
+                        : requiredGuarantees.stream().distinct().sorted().toList();
         if (stoppedTaskRetentionMillis <= 0) {
             stoppedTaskRetentionMillis = RETENTION_MILLIS;
         }

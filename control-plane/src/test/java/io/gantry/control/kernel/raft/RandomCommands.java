@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.raft;
 
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.Resources;
@@ -234,7 +235,9 @@ public final class RandomCommands {
                         () -> changeFaults(state),
                         () ->
                                 new Command.SetPolicy(
-                                        new Policy(3_600_000L + random.nextInt(100_000))));
+                                        new Policy(3_600_000L + random.nextInt(100_000))
+                                                .withRequiredGuarantees(
+                                                        List.of(HostGuarantee.VOLUME_ENCRYPTION))));
         return choices.get(random.nextInt(choices.size())).get();
     }
 

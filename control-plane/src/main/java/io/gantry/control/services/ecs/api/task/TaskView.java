@@ -1,9 +1,11 @@
 package io.gantry.control.services.ecs.api.task;
 
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.api.definition.Overrides;
 import io.gantry.control.services.ecs.core.capacity.Platform;
+import io.gantry.control.services.ecs.core.schedule.HostGuarantees;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
 import io.gantry.control.services.ecs.core.state.Job;
@@ -12,6 +14,7 @@ import io.gantry.control.services.ecs.core.state.Task.Health;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.TaskTimes;
 import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +76,7 @@ public final class TaskView {
                         .platformFamily(Platform.family(task.launchType(), definition(task)))
                         .version(task.version())
                         .attachments(AttachmentView.attachments(task))
-                        .attributes(attributes(worker))
+                        .attributes(attributes(task, worker))
                         .healthStatus(health(task.health()))
                         .enableExecuteCommand(task.executeCommand())
                         .inferenceAccelerators(List.of())
@@ -129,11 +132,19 @@ public final class TaskView {
         return worker == null ? null : worker.attributes().get(name);
     }
 
-    private static List<Attribute> attributes(@Nullable Worker worker) {
+    private List<Attribute> attributes(Task task, @Nullable Worker worker) {
+        if (worker == null) {
+            return List.of();
+        }
+        var attributes = new ArrayList<Attribute>();
         String architecture = attribute(worker, ARCHITECTURE);
-        return architecture == null
-                ? List.of()
-                : List.of(Attribute.builder().name(ARCHITECTURE).value(architecture).build());
+        if (architecture != null) {
+            attributes.add(Attribute.builder().name(ARCHITECTURE).value(architecture).build());
+        }
+        for (HostGuarantee missing : HostGuarantees.notEnforced(state, task, worker)) {
+            attributes.add(Attribute.builder().name(missing.notEnforcedAttribute()).build());
+        }
+        return attributes;
     }
 
     private List<Container> containers(Task task) {

@@ -9,6 +9,7 @@ import io.gantry.control.services.ecs.core.command.ServiceCommand.CommitPlan;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Start;
 import io.gantry.control.services.ecs.core.schedule.DaemonGate;
 import io.gantry.control.services.ecs.core.schedule.Fit;
+import io.gantry.control.services.ecs.core.schedule.HostGuarantees;
 import io.gantry.control.services.ecs.core.schedule.Plan;
 import io.gantry.control.services.ecs.core.schedule.Refusal;
 import io.gantry.control.services.ecs.core.schedule.SubnetSelector;
@@ -142,6 +143,11 @@ final class DaemonPlan {
                         service.key().cluster(),
                         Capacity.of(Launches.launchType(service.spec()), null),
                         Launches.footprint(state, service, definition));
+        var guarantees =
+                new HostGuarantees(
+                        state,
+                        Launches.launchType(service.spec()),
+                        Launches.footprint(state, service, definition));
         var places = new ArrayList<WorkerId>();
         int most = Math.min(Reconciler.MAX_STARTS, count);
         for (WorkerId id : wanted) {
@@ -153,6 +159,7 @@ final class DaemonPlan {
                     gate.opens(worker)
                             ? Fit.refusal(worker, definition.footprint())
                             : Refusal.Reason.DAEMON;
+            reason = reason == null ? guarantees.refusal(worker) : reason;
             reason = reason == null ? subnets.refusal(worker) : reason;
             if (reason == null && worker.excluded(state.nowMillis())) {
                 reason = Refusal.Reason.FAILING;

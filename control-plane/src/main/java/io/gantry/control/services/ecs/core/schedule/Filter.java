@@ -28,6 +28,7 @@ final class Filter {
                 List.of(
                         worker -> Fit.unfit(worker, demand.footprint()),
                         volumes(state, demand),
+                        HostGuarantees.of(state, demand)::refusal,
                         subnets::refusal,
                         worker -> gate.opens(worker) ? null : Reason.DAEMON,
                         worker -> constraints.refusal(worker, demand.group()),

@@ -163,6 +163,7 @@ public record Preemption(List<Eviction> evictions, int waiting) {
                     && !worker.excluded(state.nowMillis())
                     && subnets.refusal(worker) == null
                     && volumes.apply(worker) == null
+                    && HostGuarantees.of(state, demand).refusal(worker) == null
                     && constraints.refusal(worker, demand.group()) == null
                     && demand.footprint().resources().fitsIn(worker.total())
                     && demand.footprint().gpus() <= worker.gpus().size();

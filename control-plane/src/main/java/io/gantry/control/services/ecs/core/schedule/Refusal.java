@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.schedule;
 
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.WorkerId;
 
 /** Why a worker was not chosen. */
@@ -12,6 +13,9 @@ public record Refusal(WorkerId worker, Reason reason) {
         IMPAIRED("AGENT", "is impaired: its container engine does not work, or its disk is full"),
         ATTRIBUTE("ATTRIBUTE", "is missing an attribute required by your task"),
         VOLUME("RESOURCE:EBS", "does not have the volume of your task"),
+        VOLUME_ENCRYPTION(HostGuarantee.VOLUME_ENCRYPTION),
+        EPHEMERAL_STORAGE(HostGuarantee.EPHEMERAL_STORAGE),
+        TRAFFIC_ENCRYPTION(HostGuarantee.TRAFFIC_ENCRYPTION),
         SUBNET(
                 "MISSING",
                 "cannot attach a network interface, because a subnet or security group of your task no longer exists"),
@@ -39,6 +43,13 @@ public record Refusal(WorkerId worker, Reason reason) {
         Reason(String code, String sentence) {
             this.code = code;
             this.sentence = sentence;
+        }
+
+        Reason(HostGuarantee missing) {
+            this(
+                    "ATTRIBUTE",
+                    "does not enforce %s (%s: %s)"
+                            .formatted(missing.description(), HostGuarantee.SETTING, missing.id()));
         }
 
         /** Whether the worker could run the task if it ran fewer others. */

@@ -19,6 +19,7 @@ import io.gantry.control.services.ecs.core.schedule.DaemonGate;
 import io.gantry.control.services.ecs.core.schedule.DaemonNeed;
 import io.gantry.control.services.ecs.core.schedule.Fit;
 import io.gantry.control.services.ecs.core.schedule.Gpus;
+import io.gantry.control.services.ecs.core.schedule.HostGuarantees;
 import io.gantry.control.services.ecs.core.schedule.ManagedNeed;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
@@ -156,6 +157,9 @@ final class TaskEdits {
                 || !isServed(cluster, launch, start, worker)
                 || !gates(cluster).gate().opens(worker)
                 || Fit.refusal(kept(cluster, worker, launch, service), launch.footprint()) != null
+                || new HostGuarantees(edit.before, launch.launchType(), launch.footprint())
+                                .refusal(worker)
+                        != null
                 || Constraints.of(launch).refusal(worker, launch.group()) != null) {
             return false;
         }

@@ -1,0 +1,105 @@
+package io.gantry.control.services.ecs.core.schedule;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.model.HostGuarantee;
+import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.Policy;
+import io.gantry.control.services.ecs.api.task.TaskView;
+import io.gantry.control.services.ecs.core.Lab;
+import io.gantry.control.services.ecs.core.state.Footprint;
+import io.gantry.control.services.ecs.core.state.TaskVolume;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ecs.model.Attribute;
+import software.amazon.awssdk.services.ecs.model.TaskManagedEBSVolumeConfiguration;
+
+class HostGuaranteesTest {
+    private final Lab lab = new Lab(1);
+    private final WorkerId plain = worker("gantry.capability.other");
+    private final WorkerId encrypting = worker("gantry.capability.volume-encryption");
+
+    private WorkerId worker(String capability) {
+        return lab.worker(
+                4096,
+                4096,
+                Map.of(
+                        "gantry.capability.ebs",
+                        "",
+                        "gantry.ebs.capacity-gib",
+                        "9",
+                        capability,
+                        ""));
+    }
+
+    private static Footprint withVolume(boolean encrypted) {
+        var configuration =
+                TaskManagedEBSVolumeConfiguration.builder()
+                        .sizeInGiB(1)
+                        .encrypted(encrypted)
+                        .build();
+        return Lab.SMALL.with(new TaskVolume("data", configuration, Map.of(), null, null));
+    }
+
+    private static Demand demand(Footprint footprint) {
+        return new Demand(Lab.CLUSTER, footprint, 1, "g", List.of(), List.of());
+    }
+
+    private void require(HostGuarantee... guarantees) {
+        lab.apply(
+                new Command.SetPolicy(Policy.DEFAULT.withRequiredGuarantees(List.of(guarantees))));
+    }
+
+    private List<String> attributesOfTaskOn(WorkerId worker, Footprint footprint) {
+        var task = lab.started(lab.apply(lab.run(lab.definition("db", footprint), worker, null)));
+        return new TaskView(lab.state())
+                .of(lab.task(task), false).attributes().stream().map(Attribute::name).toList();
+    }
+
+    @Test
+    void aTaskRunsWithoutAGuaranteeAndSaysSo() {
+        assertThat(attributesOfTaskOn(plain, withVolume(true)))
+                .containsExactly("gantry.not-enforced.volume-encryption");
+        assertThat(attributesOfTaskOn(plain, withVolume(false))).isEmpty();
+        assertThat(attributesOfTaskOn(encrypting, withVolume(true))).isEmpty();
+    }
+
+    @Test
+    void aRequiredGuaranteeExcludesTheWorkersThatLackItByName() {
+        require(HostGuarantee.values());
+        var verdicts = Explanation.of(lab.state(), demand(withVolume(true))).verdicts();
+        assertThat(verdicts.getFirst().worker().id()).isEqualTo(encrypting);
+        assertThat(verdicts.getFirst().against()).isEmpty();
+        assertThat(verdicts.getLast().against())
+                .containsExactly(
+                        "does not enforce the encryption of EBS volumes (required-guarantees: volume-encryption)");
+    }
+
+    @Test
+    void aTaskThatDoesNotAskForARequiredGuaranteeRunsAnywhere() {
+        require(HostGuarantee.values());
+        assertThat(Planner.at(lab.state(), demand(withVolume(false)), List.of(plain)).places())
+                .containsExactly(plain);
+    }
+
+    @Test
+    void applyRejectsAPlanFromBeforeTheRequirement() {
+        var run = lab.run(lab.definition("db", withVolume(true)), plain, null);
+        require(HostGuarantee.VOLUME_ENCRYPTION);
+        lab.apply(run);
+        assertThat(lab.state().tasks().size()).isZero();
+    }
+
+    @Test
+    void onlyFargateTasksAskForALimitOfEphemeralStorage() {
+        require(HostGuarantee.EPHEMERAL_STORAGE);
+        var limiting = lab.machine(worker("gantry.capability.ephemeral-storage"));
+        var fargate = new HostGuarantees(lab.state(), "FARGATE", Lab.SMALL);
+        assertThat(fargate.refusal(limiting)).isNull();
+        assertThat(fargate.refusal(lab.machine(plain))).isEqualTo(Refusal.Reason.EPHEMERAL_STORAGE);
+        assertThat(new HostGuarantees(lab.state(), "EC2", Lab.SMALL).refusal(lab.machine(plain)))
+                .isNull();
+    }
+}
