@@ -281,7 +281,12 @@ public final class ControlPlane implements AutoCloseable {
         upgrades.put(
                 "/acs/ws",
                 new AcsEndpoint(
-                        vertx, authentication, authorizer, virtualThreads, logic.ecs().channels()));
+                        vertx,
+                        authentication,
+                        authorizer,
+                        virtualThreads,
+                        logic.ecs().channels(),
+                        joinCalls::nodeAddresses));
         upgrades.put(
                 "/tcs/ws",
                 new TcsEndpoint(

@@ -22,6 +22,7 @@ import io.gantry.launcher.export.ExportCommand;
 import io.gantry.launcher.host.EnvCommand;
 import io.gantry.launcher.host.InitCommand;
 import io.gantry.launcher.host.JoinCommand;
+import io.gantry.launcher.host.LeaveCommand;
 import io.gantry.launcher.host.TokenCommand;
 import io.gantry.launcher.lifecycle.DownCommand;
 import io.gantry.launcher.lifecycle.LocalMachineCommand;
@@ -82,6 +83,7 @@ final class GantryCommand implements Runnable {
                             "Run on several machines",
                             InitCommand.class,
                             JoinCommand.class,
+                            LeaveCommand.class,
                             TokenCommand.class,
                             MembersCommand.class,
                             TransferLeadershipCommand.class,

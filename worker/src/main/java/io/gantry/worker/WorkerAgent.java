@@ -49,6 +49,7 @@ import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.worker.session.AccessKey;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.KeySigner;
+import io.gantry.worker.session.KnownNodes;
 import io.gantry.worker.session.RequestSigner;
 import io.gantry.worker.session.SessionSettings;
 import io.gantry.worker.session.VertxTransport;
@@ -101,6 +102,7 @@ public final class WorkerAgent implements AutoCloseable {
 
     private final WorkerConfig config;
     private final Journal journal;
+    private final KnownNodes nodes;
     private final StoredCredentials storedCredentials;
     private final CredentialStore credentials;
     private final AtomicReference<@Nullable WorkerLogic> logic = new AtomicReference<>();
@@ -130,6 +132,7 @@ public final class WorkerAgent implements AutoCloseable {
                         config.dataDirectory().resolve("journal"),
                         config.cluster(),
                         new SecureRandom());
+        nodes = new KnownNodes(config.endpoints(), config.dataDirectory().resolve("nodes.json"));
         storedCredentials =
                 new StoredCredentials(config.dataDirectory().resolve("roles"), this::state);
         credentials = storedCredentials.store();
@@ -138,7 +141,7 @@ public final class WorkerAgent implements AutoCloseable {
                 new Volumes(
                         config.volumes(),
                         config.efs(),
-                        config.endpoints(),
+                        nodes.endpoints(),
                         config.caFile(),
                         this::state,
                         this::report);
@@ -193,7 +196,7 @@ public final class WorkerAgent implements AutoCloseable {
                         this::statistics,
                         task -> networks == null ? null : networks.namespace(task),
                         droppedLogEvents::sum,
-                        new EcsCalls(transport, Clock.system(), config.endpoints()),
+                        new EcsCalls(transport, Clock.system(), nodes.endpoints()),
                         new KeySigner(accessKey(), config.region()),
                         Clock.system()));
     }
@@ -222,7 +225,7 @@ public final class WorkerAgent implements AutoCloseable {
                         events -> watched(runtime(injected, events)),
                         this::post,
                         journal::state,
-                        new LogsClient(logsTransport, config.endpoints()),
+                        new LogsClient(logsTransport, nodes.endpoints()),
                         new LogCredentials(
                                 credentials::get, accessKey(), this::containerInstanceArn),
                         config.dataDirectory().resolve("awslogs"),
@@ -259,6 +262,7 @@ public final class WorkerAgent implements AutoCloseable {
                         task -> tasks.state().tasks().get(task));
         streams = carrier;
         tasks.watchDisks(watchedDirectories);
+        tasks.sendNodesTo(new NodeUpdates(nodes, config.caFile()));
         tasks.streamTo(carrier::begin);
         tasks.sendVolumesTo(volumes::update);
         if (networks != null) {
@@ -270,8 +274,7 @@ public final class WorkerAgent implements AutoCloseable {
                             tasks::report,
                             tasks::isConnected,
                             new SpoolShipper(
-                                    new LogsClient(logsTransport, config.endpoints()),
-                                    accessKey()));
+                                    new LogsClient(logsTransport, nodes.endpoints()), accessKey()));
             tasks.sendNetworksTo(balancers::update);
         }
         efs =
@@ -340,7 +343,7 @@ public final class WorkerAgent implements AutoCloseable {
                 new Lookups(
                         config.lookups(),
                         new OwnInstallation(
-                                config.endpoints(), accessKey(), this::containerInstanceArn),
+                                nodes.endpoints(), accessKey(), this::containerInstanceArn),
                         credentials::get,
                         authorities);
         TaskNetworks vpcs = networks == null ? TaskNetworks.DISABLED : networks;
@@ -408,7 +411,7 @@ public final class WorkerAgent implements AutoCloseable {
             capabilities.add("ecs.capability.task-eni");
         }
         return new SessionSettings(
-                config.endpoints(),
+                nodes.endpoints(),
                 config.cluster(),
                 config.resources(),
                 config.reservedPorts(),

@@ -142,6 +142,11 @@ public final class WorkerLogic {
         session.sendDeletionsTo(receiver);
     }
 
+    /** Where the addresses of the nodes go; set before the worker begins. */
+    public void sendNodesTo(Consumer<List<String>> receiver) {
+        session.sendNodesTo(receiver);
+    }
+
     /** Whether it has a session with the control plane. May be called from any thread. */
     public boolean isConnected() {
         return session.isConnected();

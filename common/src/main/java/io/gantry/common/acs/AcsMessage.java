@@ -19,10 +19,20 @@ import org.jspecify.annotations.Nullable;
 /** A frame of the agent communication channel. The wire's {@code type} is the record's name. */
 public sealed interface AcsMessage {
 
-    /** Server to agent: still here, and please answer. */
-    record HeartbeatMessage(String messageId, boolean healthy) implements AcsMessage {
+    /**
+     * Server to agent: still here, and please answer.
+     *
+     * @param gantryNodes the HOST:PORT of each node's API; only for Gantry's workers
+     */
+    record HeartbeatMessage(String messageId, boolean healthy, List<String> gantryNodes)
+            implements AcsMessage {
         public HeartbeatMessage {
             requireNonNull(messageId, "messageId");
+            gantryNodes = List.copyOf(gantryNodes);
+        }
+
+        public HeartbeatMessage(String messageId, boolean healthy) {
+            this(messageId, healthy, List.of());
         }
     }
 

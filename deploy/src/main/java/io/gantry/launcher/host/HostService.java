@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
     private static final Path LINK = Path.of("/opt/gantry");
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+    private static final Path PACKAGED_UNITS = Path.of("usr/lib/systemd/system");
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     /** The service of the package that this process runs from. */
     static HostService of(HostFiles files, Kind kind, Progress progress) throws IOException {
@@ -79,12 +80,36 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
         return files.data(kind).resolveSibling(kind.command() + ".pid");
     }
 
+    private Path unitFile() {
+        return files.root().resolve("etc/systemd/system").resolve(unit());
+    }
+
+    /** Stops the service, and keeps it from starting again. */
+    void remove() throws IOException {
+        if (hasSystemd()) {
+            Tool.run("", List.of("systemctl", "disable", "--now", unit()));
+        }
+        ProcessId background = hasSystemd() ? null : process();
+        if (background != null) {
+            background.terminate();
+            var _ = Patience.await(STOP_TIMEOUT, () -> background.runs() ? null : "stopped");
+            background.kill();
+        }
+        Files.deleteIfExists(pidFile());
+        if (Files.deleteIfExists(unitFile()) && hasSystemd()) {
+            Tool.run("", List.of("systemctl", "daemon-reload"));
+        }
+        progress.done("the %s is stopped".formatted(kind.command()));
+    }
+
     /** Writes the unit unless there is one, and starts the service unless it runs. */
     void start() throws IOException {
-        Path unit = files.root().resolve("etc/systemd/system").resolve(unit());
-        if (!Files.exists(unit)) {
+        Path unit = unitFile();
+        if (!Files.exists(unit)
+                && !Files.exists(files.root().resolve(PACKAGED_UNITS).resolve(unit()))) {
             String text = Files.readString(home.resolve("systemd").resolve(unit()));
             HostFiles.write(unit, text.replace(LINK.toString(), home.toString()), HostFiles.PUBLIC);
+            progress.done("wrote " + unit);
         }
         if (hasSystemd()) {
             startUnit();
@@ -138,20 +163,39 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
     }
 
     private @Nullable ProcessId process() throws IOException {
+        if (hasSystemd()) {
+            String pid =
+                    Tool.run("", List.of("systemctl", "show", "--value", "-p", "MainPID", unit()));
+            return ProcessId.of(Long.parseLong(pid.strip()));
+        }
         ProcessId known =
                 Files.exists(pidFile()) ? ProcessId.parse(Files.readString(pidFile())) : null;
         return known != null && known.runs() ? known : null;
     }
 
-    /** Polls until there is an answer; fails with the end of the log if the service gives none. */
+    /** Polls for an answer while the service makes progress; then fails with the end of its log. */
     <T> T await(String what, Supplier<@Nullable T> poll) throws IOException {
-        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-        while (System.nanoTime() < deadline && (hasSystemd() || process() != null)) {
+        long begun = System.nanoTime();
+        var wait = StartWait.BEGUN;
+        ProcessId process = null;
+        while (!wait.isStalled()) {
             T answer = poll.get();
             if (answer != null) {
                 return answer;
             }
-            Patience.rest(200);
+            process = process != null && process.runs() ? process : process();
+            if (process == null && !hasSystemd()) {
+                break;
+            }
+            StartWait before = wait;
+            wait =
+                    wait.at(
+                            Duration.ofNanos(System.nanoTime() - begun),
+                            process == null ? 0 : process.residentMib() + process.writtenMib());
+            if (wait.elapsed().toMinutes() > before.elapsed().toMinutes()) {
+                progress.done("waiting for the %s to %s".formatted(kind.command(), what));
+            }
+            Patience.rest(wait.pauseMillis());
         }
         String lines =
                 hasSystemd()

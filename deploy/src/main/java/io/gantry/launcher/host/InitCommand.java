@@ -35,6 +35,7 @@ import picocli.CommandLine.Option;
 public final class InitCommand implements Callable<Integer> {
     @Mixin private final HostOptions host = new HostOptions();
     @Mixin private final BalancerRangeOption balancers = new BalancerRangeOption();
+    @Mixin private final HostChangeOptions changes = new HostChangeOptions();
 
     @Option(
             names = "--region",
@@ -51,6 +52,7 @@ public final class InitCommand implements Callable<Integer> {
                     "--region takes a region such as us-east-1, not '%s'.".formatted(region));
         }
         String range = balancers.validated();
+        changes.validate();
         HostFiles files = host.files();
         files.locked(() -> init(files, range));
         return 0;
@@ -79,6 +81,7 @@ public final class InitCommand implements Callable<Integer> {
                     HexFormat.of().formatHex(statusToken));
         }
         ControlPlaneConfig config = node.config();
+        changes.applyForNode(files, config, List.of(), progress);
         node.start(config);
         var remote =
                 new Remote(

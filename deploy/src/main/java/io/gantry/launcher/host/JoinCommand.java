@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Parameters;
         name = "join",
         description = {
             "Add this machine to an installation as a node or worker.",
-            "\"gantry init\" and \"gantry token\" print the full command. If run again, it completes the remaining steps and changes no file."
+            "\"gantry init\" and \"gantry token\" print the full command. If run again, it completes the remaining steps and changes no setting. It prints each change to the host, and \"gantry leave\" undoes them."
         })
 public final class JoinCommand implements Callable<Integer> {
     @Parameters(
@@ -46,6 +47,7 @@ public final class JoinCommand implements Callable<Integer> {
 
     @Mixin private final HostOptions host = new HostOptions();
     @Mixin private final BalancerRangeOption balancers = new BalancerRangeOption();
+    @Mixin private final HostChangeOptions changes = new HostChangeOptions();
 
     @Override
     public Integer call() {
@@ -59,6 +61,7 @@ public final class JoinCommand implements Callable<Integer> {
         if (range != null && token.role() == JoinToken.Role.NODE) {
             throw new Failure("--balancer-range is for workers, but this is a node's token.");
         }
+        changes.validate();
         var client = new JoinClient(token, addresses);
         var progress = new Progress(System.out);
         HostFiles files = host.files();
@@ -99,6 +102,13 @@ public final class JoinCommand implements Callable<Integer> {
         if (rootKey == null) {
             rootKey = (grant != null ? grant : client.redeem(config.node())).key();
         }
+        List<String> members = grant == null ? List.of() : grant.addresses();
+        changes.applyForNode(
+                files,
+                config,
+                Stream.concat(client.nodes().stream(), members.stream().map(NodeSetup::url))
+                        .toList(),
+                service.progress());
         node.start(config);
         var membership =
                 new Membership(
@@ -130,6 +140,7 @@ public final class JoinCommand implements Callable<Integer> {
             HostOptions.Identity self = host.identity(handshake.localAddress());
             worker.write(self, handshake.authority(), client.redeem(self.name()), balancerRange);
         }
+        changes.applyForWorker(service.files(), service.progress());
         service.progress().done("the worker is registered as " + worker.start());
     }
 }

@@ -17,6 +17,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,7 +73,7 @@ public record HostFiles(Path root) {
                     FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 if (channel.tryLock() == null) {
                     throw new Failure(
-                            "Another \"gantry init\" or \"gantry join\" is running on this machine.");
+                            "Another \"gantry init\", \"join\" or \"leave\" is running on this machine.");
                 }
                 work.run();
             }
@@ -107,8 +109,7 @@ public record HostFiles(Path root) {
         }
         if (Files.exists(data(kind))) {
             try (Stream<Path> entries = Files.list(data(kind))) {
-                if (entries.anyMatch(
-                        entry -> !entry.endsWith("tls") && !entry.endsWith("lost+found"))) {
+                if (entries.anyMatch(entry -> !entry.endsWith("tls") && !isSetAside(entry))) {
                     throw existing(data(kind));
                 }
             }
@@ -116,9 +117,41 @@ public record HostFiles(Path root) {
         return false;
     }
 
+    private static boolean isSetAside(Path entry) {
+        return String.valueOf(entry.getFileName()).matches("lost\\+found|left-[0-9]+");
+    }
+
+    /**
+     * Moves the data and then the settings into a new subdirectory of their directories, each of
+     * which may be a mount point. Returns the new ones.
+     */
+    public List<Path> moveAside(Instant now) throws IOException {
+        var targets = new ArrayList<Path>();
+        for (Path directory :
+                List.of(data(Kind.WORKER), data(Kind.CONTROL_PLANE), root.resolve("etc/gantry"))) {
+            if (Files.isDirectory(directory)) {
+                List<Path> entries;
+                try (Stream<Path> all = Files.list(directory)) {
+                    entries = all.filter(entry -> !isSetAside(entry)).toList();
+                }
+                Path target =
+                        Files.createDirectories(directory.resolve("left-" + now.getEpochSecond()));
+                for (Path entry : entries) {
+                    Files.move(entry, target.resolve(entry.getFileName()));
+                }
+                targets.add(target);
+            }
+        }
+        return targets;
+    }
+
+    public X509Certificate readAuthority() throws IOException {
+        return CaBundle.read(authority()).certificates().getFirst();
+    }
+
     public static Failure existing(Path file) {
         return new Failure(
-                "%s belongs to an existing installation. Nothing was changed; \"Removing Gantry\" in README.md says how to start again."
+                "%s belongs to an existing installation. Nothing was changed; to start again, run \"gantry leave\"."
                         .formatted(file));
     }
 

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.model.Container;
 import io.gantry.launcher.local.Installation.EngineKind;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
+import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.dataplane.DataPlaneProcess;
 import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.network.DataPlane;
@@ -32,29 +33,83 @@ public final class Leftovers {
 
     private static final Pattern AGENT_ID = Pattern.compile("\"agentId\"\\s*:\\s*\"([^\"]+)\"");
 
-    private final Installation installation;
-    private final List<Member> workers;
+    private final EngineKind engineKind;
+    private final List<Worker> workers;
+
+    private record Worker(String name, Path data, int tunnelPort) {}
 
     public Leftovers(Installation installation) {
         this(installation, installation.workerMembers());
     }
 
     Leftovers(Installation installation, List<Member> workers) {
-        this.installation = installation;
+        this(
+                installation.engine(),
+                workers.stream()
+                        .map(
+                                each ->
+                                        new Worker(
+                                                each.name(),
+                                                installation.layout().data(each),
+                                                Installation.tunnelPort(each)))
+                        .toList());
+    }
+
+    private Leftovers(EngineKind engineKind, List<Worker> workers) {
+        this.engineKind = engineKind;
         this.workers = workers;
+    }
+
+    /** Those of a worker that "gantry join" has set up. */
+    public static Leftovers of(WorkerConfig config) {
+        boolean containers =
+                config.engine() != WorkerConfig.Engine.PROCESS
+                        && !Files.exists(config.dataDirectory().resolve("processes"));
+        return new Leftovers(
+                containers ? EngineKind.DOCKER : EngineKind.PROCESS,
+                List.of(
+                        new Worker(
+                                "the worker",
+                                config.dataDirectory(),
+                                config.network().tunnelPort())));
+    }
+
+    /** The number of containers or processes that run. */
+    public int running() {
+        if (engineKind != EngineKind.DOCKER) {
+            return writing(1).size();
+        }
+        try (ContainerEngine engine = ContainerEngine.open()) {
+            return engine == null ? 0 : runningIn(engine).size();
+        }
+    }
+
+    List<String> runningIn(ContainerEngine engine) {
+        return agents().stream()
+                .flatMap(agent -> engine.ofAgent(agent).stream())
+                .filter(container -> "running".equals(container.getState()))
+                .map(Container::getId)
+                .toList();
+    }
+
+    /** Removes everything that stopped workers have left. */
+    public void removeAll() {
+        stopDataPlanes();
+        stop();
+        stopGuards();
+        removeNetworks();
     }
 
     /** Ends them; tells how many there were. */
     public int stop() {
-        int tasks =
-                installation.engine() == EngineKind.DOCKER ? removeContainers() : endProcesses();
+        int tasks = engineKind == EngineKind.DOCKER ? removeContainers() : endProcesses();
         workers.forEach(this::unmountVolumes);
         return tasks;
     }
 
-    private void unmountVolumes(Member worker) {
+    private void unmountVolumes(Worker worker) {
         try {
-            VolumeStore.unmountAll(installation.layout().data(worker));
+            VolumeStore.unmountAll(worker.data());
         } catch (IOException | InterruptedException failure) {
             throw new Failure(
                     "Cannot unmount the volumes of %s: %s"
@@ -65,9 +120,9 @@ public final class Leftovers {
 
     /** Stops the processes that serve the workers' load balancers. */
     public void stopDataPlanes() {
-        for (Member worker : workers) {
+        for (Worker worker : workers) {
             try {
-                new DataPlaneProcess(installation.layout().data(worker)).stop();
+                new DataPlaneProcess(worker.data()).stop();
             } catch (IOException | InterruptedException failure) {
                 throw new Failure(
                         "Cannot stop the data plane of %s: %s".formatted(worker.name(), failure),
@@ -78,9 +133,9 @@ public final class Leftovers {
 
     /** Stops the workers' guard processes, once their tasks are gone. */
     public void stopGuards() {
-        for (Member worker : workers) {
+        for (Worker worker : workers) {
             try {
-                FileFence.release(installation.layout().data(worker).resolve("fence"));
+                FileFence.release(worker.data().resolve("fence"));
             } catch (IOException failure) {
                 throw new Failure(
                         "Cannot stop the guard of %s: %s".formatted(worker.name(), failure),
@@ -91,9 +146,9 @@ public final class Leftovers {
 
     /** Removes the workers' network namespaces, devices and packet filter rules. */
     public void removeNetworks() {
-        for (Member worker : workers) {
+        for (Worker worker : workers) {
             try {
-                DataPlane.remove(Installation.tunnelPort(worker));
+                DataPlane.remove(worker.tunnelPort());
             } catch (IOException failure) {
                 throw new Failure(
                         "Cannot remove the VPC networks of %s: %s"
@@ -133,7 +188,7 @@ public final class Leftovers {
             throw new Failure(
                     "Not all of the workers' containers could be removed, as the engine said: "
                             + silent.getMessage()
-                            + "\nTry \"gantry down\" again.",
+                            + "\nTry again.",
                     silent);
         }
     }
@@ -180,8 +235,8 @@ public final class Leftovers {
     }
 
     /** By which a worker marks its containers; null if it never ran. */
-    private @Nullable String agentId(Member worker) {
-        Path identity = installation.layout().data(worker).resolve("journal/identity");
+    private @Nullable String agentId(Worker worker) {
+        Path identity = worker.data().resolve("journal/identity");
         try {
             if (!Files.exists(identity)) {
                 return null;
@@ -204,7 +259,7 @@ public final class Leftovers {
 
     /** Processes with one of these streams beneath the data directory of a worker. */
     private List<ProcessId> writing(int... streams) {
-        List<Path> directories = workers.stream().map(installation.layout()::data).toList();
+        List<Path> directories = workers.stream().map(Worker::data).toList();
         var found = new ArrayList<ProcessId>();
         for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
             for (int stream : streams) {

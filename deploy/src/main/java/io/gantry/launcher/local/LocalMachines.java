@@ -101,11 +101,7 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
                 STOP_TIMEOUT,
                 () -> processes.stream().anyMatch(ProcessId::runs) ? null : "stopped");
         processes.forEach(ProcessId::kill);
-        var leftovers = new Leftovers(installation, machines);
-        leftovers.stopDataPlanes();
-        leftovers.stop();
-        leftovers.stopGuards();
-        leftovers.removeNetworks();
+        new Leftovers(installation, machines).removeAll();
     }
 
     /** Machines host no load balancers, so that terminating one closes no client's connection. */

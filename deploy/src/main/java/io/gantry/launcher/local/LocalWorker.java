@@ -1,6 +1,5 @@
 package io.gantry.launcher.local;
 
-import com.github.dockerjava.api.model.Container;
 import io.gantry.common.config.Settings;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
@@ -78,7 +77,7 @@ public record LocalWorker(Session session, Member member) {
     public void validateEngine() {
         if (usesDocker()) {
             try (ContainerEngine engine = engine()) {
-                runningContainers(engine, new Leftovers(session.installation(), List.of(member)));
+                new Leftovers(session.installation(), List.of(member)).runningIn(engine);
             }
         }
     }
@@ -106,10 +105,10 @@ public record LocalWorker(Session session, Member member) {
         if (usesDocker()) {
             try (ContainerEngine engine = engine()) {
                 // Listed first, so that the tasks die right after the agent.
-                List<String> running = runningContainers(engine, leftovers);
+                List<String> running = leftovers.runningIn(engine);
                 killAgent(beforeKill);
                 engine.kill(running);
-                engine.kill(runningContainers(engine, leftovers));
+                engine.kill(leftovers.runningIn(engine));
             }
         } else {
             killAgent(beforeKill);
@@ -138,14 +137,6 @@ public record LocalWorker(Session session, Member member) {
                 && Patience.await(EXIT_TIMEOUT, () -> agent.runs() ? null : agent) == null) {
             throw new Failure("%s (pid %d) survived SIGKILL.".formatted(name(), agent.pid()));
         }
-    }
-
-    private static List<String> runningContainers(ContainerEngine engine, Leftovers leftovers) {
-        return leftovers.agents().stream()
-                .flatMap(agent -> engine.ofAgent(agent).stream())
-                .filter(container -> "running".equals(container.getState()))
-                .map(Container::getId)
-                .toList();
     }
 
     private List<Path> processDirectories() {

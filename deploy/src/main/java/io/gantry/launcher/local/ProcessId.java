@@ -76,10 +76,19 @@ public record ProcessId(long pid, long startTicks) {
 
     /** Memory in use, in MiB; 0 of a process that is gone. */
     public long residentMib() {
+        return number("status", "VmRSS:") >> 10;
+    }
+
+    /** What it has written to disks, in MiB; 0 of a process that is gone. */
+    public long writtenMib() {
+        return number("io", "write_bytes:") >> 20;
+    }
+
+    private long number(String file, String label) {
         try {
-            for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
-                if (line.startsWith("VmRSS:")) {
-                    return Long.parseLong(line.replaceAll("[^0-9]", "")) >> 10;
+            for (String line : Files.readAllLines(Path.of("/proc/" + pid + '/' + file))) {
+                if (line.startsWith(label)) {
+                    return Long.parseLong(line.replaceAll("[^0-9]", ""));
                 }
             }
         } catch (IOException gone) {

@@ -47,7 +47,7 @@ public final class Tool {
         return Stream.concat(Stream.of(program.toString()), command.stream().skip(1)).toList();
     }
 
-    static boolean succeeds(List<String> prefix, String... command) {
+    public static boolean succeeds(List<String> prefix, String... command) {
         try {
             run("", Stream.concat(prefix.stream(), Stream.of(command)).toList());
             return true;

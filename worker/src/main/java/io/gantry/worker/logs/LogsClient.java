@@ -29,7 +29,7 @@ public final class LogsClient {
 
     public LogsClient(Transport transport, List<URI> endpoints) {
         this.transport = transport;
-        this.endpoints = List.copyOf(endpoints);
+        this.endpoints = endpoints;
     }
 
     /**

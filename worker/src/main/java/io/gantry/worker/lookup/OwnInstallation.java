@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The control plane that this worker belongs to.
  *
+ * @param endpoints may grow
  * @param key the worker's own
  * @param containerInstanceArn gives null until the worker has registered
  */
@@ -29,10 +30,6 @@ public record OwnInstallation(
     /** A request that any node can answer. */
     interface Request<T> {
         T send(URI node) throws IOException, InterruptedException;
-    }
-
-    public OwnInstallation {
-        endpoints = List.copyOf(endpoints);
     }
 
     /** Whether the worker is registered with Amazon ECS, whose endpoints serve no other service. */

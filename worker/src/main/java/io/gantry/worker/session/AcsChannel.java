@@ -35,6 +35,7 @@ final class AcsChannel implements Link.Use {
     private final Link link;
     private final LeaseHeartbeats leases;
     private Consumer<List<FileSystemKey>> deletions = _ -> {};
+    private Consumer<List<String>> nodes = _ -> {};
 
     /** Changes of tasks that a full disk has not taken yet, in their order. */
     private final Queue<Runnable> unsaved = new ArrayDeque<>();
@@ -52,6 +53,10 @@ final class AcsChannel implements Link.Use {
 
     void sendDeletionsTo(Consumer<List<FileSystemKey>> receiver) {
         deletions = receiver;
+    }
+
+    void sendNodesTo(Consumer<List<String>> receiver) {
+        nodes = receiver;
     }
 
     Link link() {
@@ -119,8 +124,10 @@ final class AcsChannel implements Link.Use {
             return false;
         }
         switch (message) {
-            case AcsMessage.HeartbeatMessage heartbeat ->
-                    send(new AcsMessage.HeartbeatAckRequest(heartbeat.messageId()));
+            case AcsMessage.HeartbeatMessage heartbeat -> {
+                send(new AcsMessage.HeartbeatAckRequest(heartbeat.messageId()));
+                nodes.accept(heartbeat.gantryNodes());
+            }
             case AcsMessage.PayloadMessage payload -> save(() -> payload(payload));
             case AcsMessage.TaskManifestMessage manifest -> manifest(manifest);
             case AcsMessage.TaskStopVerificationAck stop -> stopVerified(stop);

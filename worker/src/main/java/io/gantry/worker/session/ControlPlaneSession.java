@@ -117,6 +117,11 @@ public final class ControlPlaneSession {
         acs.sendDeletionsTo(receiver);
     }
 
+    /** Where the addresses of the nodes go, with each heartbeat. */
+    public void sendNodesTo(Consumer<List<String>> receiver) {
+        acs.sendNodesTo(receiver);
+    }
+
     private void registrationAnswered(FrontEnd.Answer answer) {
         switch (answer) {
             case FrontEnd.Answer.Success(JsonNode body) -> {

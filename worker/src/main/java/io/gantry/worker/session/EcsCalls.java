@@ -32,7 +32,7 @@ public final class EcsCalls {
     public EcsCalls(Transport transport, Clock clock, List<URI> endpoints) {
         this.transport = transport;
         this.clock = clock;
-        this.endpoints = List.copyOf(endpoints);
+        this.endpoints = endpoints;
     }
 
     /** What became of a call. */

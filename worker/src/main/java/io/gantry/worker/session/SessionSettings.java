@@ -13,7 +13,8 @@ import java.util.TreeMap;
 /**
  * What a worker says of itself, and to whom.
  *
- * @param endpoints of the control plane's nodes; any one will do
+ * @param endpoints of the control plane's nodes; any one will do. It may grow, see {@link
+ *     KnownNodes}
  * @param cluster name or ARN
  * @param total what the machine offers to tasks
  * @param reservedPorts that tasks may not have
@@ -33,7 +34,6 @@ public record SessionSettings(
         String engineVersion,
         List<String> gpus) {
     public SessionSettings {
-        endpoints = List.copyOf(endpoints);
         reservedPorts = Set.copyOf(reservedPorts);
         capabilities = List.copyOf(capabilities);
         gpus = List.copyOf(gpus);

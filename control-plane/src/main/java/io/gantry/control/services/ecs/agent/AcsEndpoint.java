@@ -14,7 +14,9 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,16 +27,19 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
     private final AgentSockets sockets;
     private final CommandChannels channels;
     private final Vertx vertx;
+    private final Supplier<List<String>> nodes;
 
     public AcsEndpoint(
             Vertx vertx,
             Authentication authentication,
             Authorizer authorizer,
             ExecutorService virtualThreads,
-            CommandChannels channels) {
+            CommandChannels channels,
+            Supplier<List<String>> nodes) {
         this.sockets = new AgentSockets(vertx, authentication, authorizer, virtualThreads);
         this.channels = channels;
         this.vertx = vertx;
+        this.nodes = nodes;
     }
 
     @Override
@@ -60,23 +65,30 @@ public final class AcsEndpoint implements HttpServer.Upgrade {
 
     private void opened(Connected connected, ServerWebSocket socket) {
         Context context = vertx.getOrCreateContext();
-        Channel channel = channels.open(connected, new Socket(socket, context));
+        boolean own = String.valueOf(socket.query()).contains("agentHash=gantry");
+        Channel channel =
+                channels.open(connected, new Socket(socket, context, own ? nodes : List::of));
         AgentSockets.listen(socket, channel::received);
         socket.drainHandler(drained -> channel.drained());
         socket.closeHandler(closed -> channel.closed());
     }
 
     /** Vert.x takes frames from any thread, but orders only those of the socket's own. */
-    private record Socket(ServerWebSocket socket, Context context) implements Outbound {
+    private record Socket(ServerWebSocket socket, Context context, Supplier<List<String>> nodes)
+            implements Outbound {
 
         @Override
         public void send(AcsMessage message) {
             String frame =
                     AcsCodec.encode(
-                            message instanceof AcsMessage.GantryStreamMessage order
-                                            && socket.isSsl()
-                                    ? order.withTls()
-                                    : message);
+                            switch (message) {
+                                case AcsMessage.GantryStreamMessage order when socket.isSsl() ->
+                                        order.withTls();
+                                case AcsMessage.HeartbeatMessage beat ->
+                                        new AcsMessage.HeartbeatMessage(
+                                                beat.messageId(), beat.healthy(), nodes.get());
+                                default -> message;
+                            });
             context.runOnContext(
                     go -> {
                         if (!socket.isClosed()) {

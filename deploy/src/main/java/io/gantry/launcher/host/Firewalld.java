@@ -1,0 +1,119 @@
+package io.gantry.launcher.host;
+
+import io.gantry.launcher.local.HostFiles;
+import io.gantry.launcher.text.Progress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Writes and deletes Gantry's own policies and zone in firewalld's directory, so that no zone of
+ * the operator changes. The engines put their bridges into zones that accept everything.
+ */
+record Firewalld(Path directory, Progress progress) {
+    private static final String FORWARDING =
+            """
+            <policy target="ACCEPT">
+              <ingress-zone name="%s"/>
+              <egress-zone name="%s"/>
+            </policy>
+            """;
+
+    /** Keeps the rules of earlier calls. Returns whether firewalld must reload. */
+    boolean admit(String name, List<Opening> openings) throws IOException {
+        boolean changed = false;
+        for (var file : files(name, openings).entrySet()) {
+            if (!Files.exists(file.getKey())
+                    || !Files.readString(file.getKey()).equals(file.getValue())) {
+                HostFiles.write(file.getKey(), file.getValue(), HostFiles.PUBLIC);
+                progress.done("wrote " + file.getKey());
+                changed = true;
+            }
+        }
+        return changed;
+    }
+
+    /** Returns whether firewalld must reload. */
+    boolean remove(String name) throws IOException {
+        boolean changed = false;
+        for (Path file :
+                List.of(policy(name), policy(name + "-in"), policy(name + "-out"), zone(name))) {
+            if (Files.deleteIfExists(file)) {
+                progress.done("deleted " + file);
+                changed = true;
+            }
+        }
+        return changed;
+    }
+
+    private Map<Path, String> files(String name, List<Opening> openings) throws IOException {
+        var files = new LinkedHashMap<Path, String>();
+        var rules = new ArrayList<String>();
+        if (Files.exists(policy(name))) {
+            Files.readAllLines(policy(name)).stream()
+                    .filter(line -> line.matches(" *<rule .*</rule>"))
+                    .forEach(line -> rules.add(line.strip()));
+        }
+        openings.stream()
+                .filter(each -> each.device().isEmpty())
+                .map(Firewalld::rule)
+                .forEach(rules::add);
+        files.put(
+                policy(name),
+                "<policy target=\"CONTINUE\">\n  <ingress-zone name=\"ANY\"/>\n  <egress-zone name=\"HOST\"/>\n%s</policy>\n"
+                        .formatted(lines(rules.stream())));
+        List<Opening> ofTasks =
+                openings.stream()
+                        .filter(each -> each.device().equals(Opening.TASK_DEVICES))
+                        .toList();
+        if (!ofTasks.isEmpty()) {
+            files.put(
+                    zone(name),
+                    "<zone>\n  <interface name=\"%s\"/>\n%s</zone>\n"
+                            .formatted(
+                                    Opening.TASK_DEVICES,
+                                    lines(ofTasks.stream().map(Firewalld::port))));
+            // Security groups filter this traffic, in the routers.
+            files.put(policy(name + "-in"), FORWARDING.formatted("ANY", name));
+            files.put(policy(name + "-out"), FORWARDING.formatted(name, "ANY"));
+        }
+        return files;
+    }
+
+    private static String lines(Stream<String> elements) {
+        return elements.distinct().map(each -> "  " + each + '\n').collect(Collectors.joining());
+    }
+
+    private static String rule(Opening opening) {
+        return "<rule family=\"ipv4\">%s%s%s<accept/></rule>"
+                .formatted(
+                        address("source", opening.from()),
+                        address("destination", opening.to()),
+                        opening.protocol().equals(Opening.VRRP)
+                                ? "<protocol value=\"112\"/>"
+                                : port(opening));
+    }
+
+    private static String address(String element, String address) {
+        return address.isEmpty() ? "" : "<%s address=\"%s\"/>".formatted(element, address);
+    }
+
+    private static String port(Opening opening) {
+        return "<port port=\"%s\" protocol=\"%s\"/>"
+                .formatted(opening.ports('-'), opening.protocol());
+    }
+
+    private Path policy(String name) {
+        return directory.resolve("policies/" + name + ".xml");
+    }
+
+    private Path zone(String name) {
+        return directory.resolve("zones/" + name + ".xml");
+    }
+}

@@ -1,0 +1,114 @@
+package io.gantry.launcher.host;
+
+import io.gantry.common.config.Settings;
+import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.services.ec2.core.Cidr;
+import io.gantry.launcher.local.HostFiles;
+import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.Progress;
+import io.gantry.worker.WorkerConfig;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** Whether {@code init} and {@code join} change the host, and for which other machines. */
+final class HostChangeOptions {
+    @Option(
+            names = "--no-host-changes",
+            description = "add no firewall rule, and do not make the engine trust the registry")
+    private boolean none;
+
+    @Option(
+            names = "--peer-range",
+            paramLabel = "CIDR",
+            split = ",",
+            description =
+                    "another network with nodes or workers, for the firewall to admit besides this machine's own")
+    private List<String> ranges = new ArrayList<>();
+
+    /** Fails before anything is written. */
+    void validate() {
+        var _ = given();
+    }
+
+    private List<Cidr> given() {
+        var networks = new ArrayList<Cidr>();
+        for (String text : ranges) {
+            Cidr network = Cidr.parse(text.strip());
+            if (network == null) {
+                throw new Failure(
+                        "--peer-range takes an IPv4 network such as 10.1.0.0/16, not '%s'."
+                                .formatted(text));
+            }
+            networks.add(network);
+        }
+        return networks;
+    }
+
+    /** Takes the addresses of the other nodes. */
+    void applyForNode(
+            HostFiles files, ControlPlaneConfig config, List<URI> others, Progress progress)
+            throws IOException {
+        if (!none) {
+            var changes = new HostChanges(files, progress);
+            URI own = NodeSetup.url(NodeSetup.address(config));
+            changes.trust(Stream.concat(Stream.of(own), others.stream()).distinct().toList());
+            changes.admit(
+                    Kind.CONTROL_PLANE,
+                    Opening.ofNode(config.self().basePort(), peers(config.self().host(), others)));
+        }
+    }
+
+    void applyForWorker(HostFiles files, Progress progress) throws IOException {
+        if (!none) {
+            var config = WorkerConfig.from(Settings.of(files.config(Kind.WORKER), Map.of()));
+            var changes = new HostChanges(files, progress);
+            changes.trust(config.endpoints());
+            changes.admit(
+                    Kind.WORKER,
+                    Opening.ofWorker(config, peers(config.network().tunnelAddress(), List.of())));
+        }
+    }
+
+    /** This machine's network, those that are given, and the nodes outside of them. */
+    private List<String> peers(String host, List<URI> nodes) throws IOException {
+        var networks = new ArrayList<Cidr>();
+        for (InetAddress ip : InetAddress.getAllByName(host)) {
+            NetworkInterface device = NetworkInterface.getByInetAddress(ip);
+            for (InterfaceAddress each :
+                    device == null ? List.<InterfaceAddress>of() : device.getInterfaceAddresses()) {
+                if (ip instanceof Inet4Address && each.getAddress().equals(ip)) {
+                    networks.add(network(ip, each.getNetworkPrefixLength()));
+                }
+            }
+        }
+        networks.addAll(given());
+        for (URI node : nodes) {
+            for (InetAddress ip : InetAddress.getAllByName(node.getHost())) {
+                if (ip instanceof Inet4Address
+                        && networks.stream().noneMatch(each -> each.contains(network(ip, 32)))) {
+                    networks.add(network(ip, 32));
+                }
+            }
+        }
+        return networks.stream()
+                .map(each -> each.toString().replaceFirst("/32$", ""))
+                .distinct()
+                .toList();
+    }
+
+    private static Cidr network(InetAddress ip, int prefix) {
+        long address = Integer.toUnsignedLong(ByteBuffer.wrap(ip.getAddress()).getInt());
+        return new Cidr(address >> (32 - prefix) << (32 - prefix), prefix);
+    }
+}

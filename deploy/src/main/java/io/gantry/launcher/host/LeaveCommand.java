@@ -1,0 +1,116 @@
+package io.gantry.launcher.host;
+
+import io.gantry.common.config.Settings;
+import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.kernel.tls.JoinToken;
+import io.gantry.launcher.client.Credentials;
+import io.gantry.launcher.client.Membership;
+import io.gantry.launcher.client.PinnedTrust;
+import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.local.HostFiles;
+import io.gantry.launcher.local.Leftovers;
+import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.Progress;
+import io.gantry.worker.WorkerConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Undoes {@code init} and {@code join} on this machine, and deletes no data. */
+@Command(
+        name = "leave",
+        description = {
+            "Take this machine out of its installation.",
+            "Stops its worker and node, undoes the changes to the host, and moves their settings and data aside. Drain the worker first, and revoke it afterwards."
+        })
+public final class LeaveCommand implements Callable<Integer> {
+    @Option(
+            names = "--force",
+            description =
+                    "also stop running tasks, and a node that cannot be removed from the control plane")
+    private boolean force;
+
+    @Option(names = "--root", paramLabel = "DIR", description = "as given to init or join")
+    private Path root = Path.of("/");
+
+    @Override
+    public Integer call() {
+        var files = new HostFiles(root.toAbsolutePath().normalize());
+        files.locked(() -> leave(files, new Progress(System.out)));
+        return 0;
+    }
+
+    private void leave(HostFiles files, Progress progress) throws IOException {
+        List<Kind> kinds =
+                List.of(Kind.WORKER, Kind.CONTROL_PLANE).stream()
+                        .filter(kind -> Files.exists(files.config(kind)))
+                        .toList();
+        if (kinds.isEmpty()) {
+            throw new Failure("This machine is neither a node nor a worker.");
+        }
+        Leftovers tasks = kinds.contains(Kind.WORKER) ? leftovers(files) : null;
+        int running = tasks == null || force ? 0 : tasks.running();
+        if (running > 0) {
+            throw new Failure(
+                    "The worker runs %d containers. Move its tasks with \"gantry drain\", or stop them with --force."
+                            .formatted(running));
+        }
+        if (kinds.contains(Kind.CONTROL_PLANE)) {
+            removeMember(HostService.of(files, Kind.CONTROL_PLANE, progress));
+        }
+        var changes = new HostChanges(files, progress);
+        for (Kind kind : kinds) {
+            HostService.of(files, kind, progress).remove();
+            if (kind == Kind.WORKER && tasks != null) {
+                tasks.removeAll();
+                progress.done("the worker's containers, mounts and networks are removed");
+            }
+            changes.removeRules(kind);
+        }
+        changes.removeTrust();
+        for (Path kept : files.moveAside(Instant.now())) {
+            progress.done("kept the old files in %s; you can delete it".formatted(kept));
+        }
+        if (tasks != null) {
+            System.out.println("Now revoke this worker's key: gantry workers revoke NAME");
+        }
+    }
+
+    private static Leftovers leftovers(HostFiles files) {
+        return Leftovers.of(WorkerConfig.from(Settings.of(files.config(Kind.WORKER), Map.of())));
+    }
+
+    private void removeMember(HostService service) throws IOException {
+        HostFiles files = service.files();
+        try {
+            String pin = JoinToken.pinOf(files.readAuthority());
+            var node = new NodeSetup(files, service, new PinnedTrust(pin).client());
+            ControlPlaneConfig config = node.config();
+            Credentials key = Credentials.read(config.rootCredentials());
+            if (key == null) {
+                throw new Failure("%s is missing.".formatted(config.rootCredentials()));
+            }
+            var own = List.of(NodeSetup.url(NodeSetup.address(config)));
+            new Membership(new Remote(node.http(), own, key, config.region()), service.progress())
+                    .remove(config.node());
+        } catch (RuntimeException failure) {
+            if (!force) {
+                throw new Failure(
+                        "The node is not removed from the control plane: %s%nIf it is the last one, or was removed already, use --force."
+                                .formatted(failure.getMessage()),
+                        failure);
+            }
+            service.progress()
+                    .done(
+                            "the node is not removed from the control plane: "
+                                    + failure.getMessage());
+        }
+    }
+}

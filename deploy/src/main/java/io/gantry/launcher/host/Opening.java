@@ -1,0 +1,69 @@
+package io.gantry.launcher.host;
+
+import io.gantry.worker.WorkerConfig;
+import io.gantry.worker.network.BalancerFronts;
+import io.gantry.worker.network.DnsListener;
+import io.gantry.worker.network.NetworkSettings;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Packets that a host firewall must admit. An empty member matches any.
+ *
+ * @param device of the machine's own containers; a final {@code +} matches any suffix
+ * @param protocol tcp, udp or vrrp
+ */
+record Opening(
+        String device, String from, String to, String protocol, int firstPort, int lastPort) {
+    static final String TASK_DEVICES = "gvpc+";
+    static final String VRRP = "vrrp";
+
+    private static final List<String> TRANSPORTS = List.of("tcp", "udp");
+    private static final int DNS_PORT = 53;
+
+    /** The API for any client; Raft and Hazelcast for the networks of the other machines. */
+    static List<Opening> ofNode(int port, List<String> peers) {
+        var openings = new ArrayList<Opening>();
+        openings.add(new Opening("", "", "", "tcp", port, port));
+        peers.forEach(peer -> openings.add(new Opening("", peer, "", "tcp", port + 1, port + 2)));
+        return openings;
+    }
+
+    static List<Opening> ofWorker(WorkerConfig config, List<String> peers) {
+        var openings = new ArrayList<Opening>();
+        int endpoint = config.local().port();
+        if (endpoint != 0) {
+            for (String device : List.of("docker0", "podman0", TASK_DEVICES)) {
+                openings.add(new Opening(device, "", "", "tcp", endpoint, endpoint));
+            }
+        }
+        NetworkSettings network = config.network();
+        if (network.mode() == NetworkSettings.Mode.DISABLED) {
+            return openings;
+        }
+        String balancers = network.balancerRange();
+        boolean onLan = balancers != null && !BalancerFronts.isLoopback(balancers);
+        for (String peer : peers) {
+            int tunnel = network.tunnelPort();
+            openings.add(new Opening("", peer, "", "udp", tunnel, tunnel + 1));
+            if (onLan) {
+                openings.add(new Opening("", peer, "224.0.0.178", VRRP, 0, 0));
+            }
+        }
+        DnsListener dns = network.dnsListener();
+        for (String protocol : TRANSPORTS) {
+            openings.add(new Opening(TASK_DEVICES, "", "", protocol, DNS_PORT, DNS_PORT));
+            if (onLan && balancers != null) {
+                openings.add(new Opening("", "", balancers, protocol, 61_000, 65_499));
+            }
+            if (dns != null) {
+                openings.add(new Opening("", "", dns.address(), protocol, dns.port(), dns.port()));
+            }
+        }
+        return openings;
+    }
+
+    String ports(char separator) {
+        return firstPort == lastPort ? "" + firstPort : "" + firstPort + separator + lastPort;
+    }
+}

@@ -1,0 +1,70 @@
+package io.gantry.launcher.host;
+
+import io.gantry.launcher.text.Progress;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Adds and deletes rules of ufw, also while it is off. A comment marks them as Gantry's.
+ *
+ * @param ufw runs the program with these arguments, and returns its output
+ */
+record Ufw(Function<List<String>, String> ufw, Progress progress) {
+
+    /** As "ufw show added" prints it. */
+    static String rule(Opening opening) {
+        var rule = new StringBuilder("allow");
+        if (!opening.device().isEmpty()) {
+            rule.append(" in on ").append(opening.device());
+        }
+        if (!opening.from().isEmpty()) {
+            rule.append(" from ").append(opening.from());
+        }
+        if (opening.protocol().equals(Opening.VRRP)) {
+            // Before version 0.36.2, ufw has no name for the protocol; the group is Gantry's own.
+            return rule + " to " + opening.to();
+        }
+        if ((opening.device() + opening.from() + opening.to()).isEmpty()) {
+            return "allow " + opening.ports(':') + '/' + opening.protocol();
+        }
+        return "%s to %s port %s proto %s"
+                .formatted(
+                        rule,
+                        opening.to().isEmpty() ? "any" : opening.to(),
+                        opening.ports(':'),
+                        opening.protocol());
+    }
+
+    /** A rule that the operator has added stays the operator's. */
+    void admit(String name, List<Opening> openings) {
+        List<String> present = added().stream().map(Ufw::withoutComment).toList();
+        for (String rule : openings.stream().map(Ufw::rule).distinct().toList()) {
+            if (!present.contains(rule)) {
+                run(rule + " comment " + name);
+            }
+        }
+    }
+
+    void remove(String name) {
+        added().stream()
+                .filter(rule -> rule.endsWith(" comment '" + name + '\''))
+                .forEach(rule -> run("delete " + withoutComment(rule)));
+    }
+
+    private List<String> added() {
+        return ufw.apply(List.of("show", "added"))
+                .lines()
+                .filter(line -> line.startsWith("ufw "))
+                .map(line -> line.substring("ufw ".length()))
+                .toList();
+    }
+
+    private static String withoutComment(String rule) {
+        return rule.replaceFirst(" comment '.*", "");
+    }
+
+    private void run(String arguments) {
+        var _ = ufw.apply(List.of(arguments.split(" ")));
+        progress.done("ran ufw " + arguments);
+    }
+}

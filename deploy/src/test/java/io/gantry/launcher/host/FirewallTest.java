@@ -1,0 +1,112 @@
+package io.gantry.launcher.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.launcher.text.Progress;
+import io.gantry.worker.WorkerConfig;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FirewallTest {
+    private static final List<Opening> WORKER =
+            Opening.ofWorker(
+                    WorkerConfig.from(
+                            Map.of(
+                                            "GANTRY_DATA_DIR", "/nonexistent",
+                                            "GANTRY_AWSVPC", "auto",
+                                            "GANTRY_TUNNEL_ADDRESS", "10.0.0.2",
+                                            "GANTRY_BALANCER_RANGE", "10.0.0.224/28")
+                                    ::get),
+                    List.of("10.0.0.0/24"));
+
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    private final Progress progress =
+            new Progress(new PrintStream(printed, true, StandardCharsets.UTF_8));
+    private final List<String> commands = new ArrayList<>();
+
+    private Ufw ufw(String added) {
+        return new Ufw(
+                arguments -> {
+                    String command = String.join(" ", arguments);
+                    if (!command.equals("show added")) {
+                        commands.add(command);
+                    }
+                    return "Added user rules (see 'ufw status' for running firewall):\n" + added;
+                },
+                progress);
+    }
+
+    @Test
+    void ufwAdmitsAWorkersPortsOnlyFromWhereTheyAreNeeded() {
+        ufw("(None)\n").admit("gantry-worker", WORKER);
+        assertThat(commands)
+                .allMatch(command -> command.endsWith(" comment gantry-worker"))
+                .map(command -> command.replace(" comment gantry-worker", ""))
+                .containsExactlyInAnyOrder(
+                        "allow in on docker0 to any port 51679 proto tcp",
+                        "allow in on podman0 to any port 51679 proto tcp",
+                        "allow in on gvpc+ to any port 51679 proto tcp",
+                        "allow in on gvpc+ to any port 53 proto tcp",
+                        "allow in on gvpc+ to any port 53 proto udp",
+                        "allow from 10.0.0.0/24 to any port 8703:8704 proto udp",
+                        "allow from 10.0.0.0/24 to 224.0.0.178",
+                        "allow to 10.0.0.224/28 port 61000:65499 proto tcp",
+                        "allow to 10.0.0.224/28 port 61000:65499 proto udp");
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains(commands);
+    }
+
+    @Test
+    void theOperatorsRulesOfUfwAreNeitherTakenOverNorDeleted() {
+        Ufw ufw =
+                ufw(
+                        """
+                        ufw allow 8700/tcp comment 'mine'
+                        ufw allow from 10.0.0.0/24 to any port 8701:8702 proto tcp comment 'gantry-node'
+                        ufw allow in on gvpc+ to any port 53 proto udp comment 'gantry-worker'
+                        """);
+        ufw.admit("gantry-node", Opening.ofNode(8700, List.of("10.0.0.0/24")));
+        assertThat(commands).isEmpty();
+        ufw.remove("gantry-node");
+        assertThat(commands)
+                .containsExactly("delete allow from 10.0.0.0/24 to any port 8701:8702 proto tcp");
+    }
+
+    @Test
+    void firewalldKeepsEarlierNetworksAndIsLeftAsItWas(@TempDir Path directory) throws IOException {
+        var firewalld = new Firewalld(directory, progress);
+        assertThat(firewalld.admit("gantry-node", Opening.ofNode(8700, List.of("10.1.0.0/16"))))
+                .isTrue();
+        assertThat(firewalld.admit("gantry-node", Opening.ofNode(8700, List.of("10.0.0.7"))))
+                .isTrue();
+        assertThat(firewalld.admit("gantry-node", Opening.ofNode(8700, List.of()))).isFalse();
+        assertThat(directory.resolve("policies/gantry-node.xml"))
+                .hasContent(
+                        """
+                        <policy target="CONTINUE">
+                          <ingress-zone name="ANY"/>
+                          <egress-zone name="HOST"/>
+                          <rule family="ipv4"><port port="8700" protocol="tcp"/><accept/></rule>
+                          <rule family="ipv4"><source address="10.1.0.0/16"/><port port="8701-8702" protocol="tcp"/><accept/></rule>
+                          <rule family="ipv4"><source address="10.0.0.7"/><port port="8701-8702" protocol="tcp"/><accept/></rule>
+                        </policy>
+                        """);
+
+        assertThat(firewalld.admit("gantry-worker", WORKER)).isTrue();
+        assertThat(directory.resolve("zones/gantry-worker.xml"))
+                .content()
+                .contains("gvpc+", "51679");
+        assertThat(firewalld.remove("gantry-node") && firewalld.remove("gantry-worker")).isTrue();
+        try (var files = Files.walk(directory)) {
+            assertThat(files.filter(Files::isRegularFile)).isEmpty();
+        }
+    }
+}
