@@ -54,7 +54,7 @@ prepare_suite() {
 lint_scripts() {
     require_commands shellcheck:shellcheck
     command -v shellcheck >/dev/null || return 0
-    find scripts .ci ./*/src deploy/images deploy/package -name '*.sh' -print |
+    find scripts .ci ./*/src deploy/images deploy/package \( -name '*.sh' -o -path '*/debian/p*' \) -print |
         sed 's,^\./,,' | grep -vxFf scripts/unchecked-scripts.txt | xargs shellcheck -x
 }
 
