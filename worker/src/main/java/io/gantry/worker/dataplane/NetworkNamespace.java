@@ -27,6 +27,13 @@ final class NetworkNamespace implements AutoCloseable {
         if (descriptor < 0) {
             throw new IOException("cannot open the network namespace " + path);
         }
+        try {
+            // After a reboot, the worker may have created the file and not yet mounted it.
+            call(() -> path);
+        } catch (IllegalStateException plainFile) {
+            close();
+            throw new IOException(path + " is not a network namespace", plainFile);
+        }
     }
 
     @SuppressWarnings("restricted")

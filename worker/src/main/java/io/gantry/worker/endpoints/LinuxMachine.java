@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * listener on port 80 itself would keep every task from publishing its own port 80.
  */
 final class LinuxMachine implements Machine {
-    private static final Duration RULES_CHECK = Duration.ofSeconds(30);
+    private static final Duration RULES_CHECK = Duration.ofSeconds(3);
     private static final long LIMIT_SECONDS = 5;
     private static final int HTTP_PORT = 80;
 
@@ -87,6 +87,10 @@ final class LinuxMachine implements Machine {
             return Preparation.listen(checkedPort);
         }
         Preparation found = redirectedNow();
+        if (checkedPort == port && found.port() == HTTP_PORT) {
+            // The filter has worked before, so a firewall that reloads is holding its lock.
+            return Preparation.listen(port);
+        }
         checkedNanos = now;
         checkedPort = found.port();
         return found;

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
 final class SharedAddress implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedAddress.class);
     private static final Duration RETRY = Duration.ofSeconds(2);
-    private static final int PROBE_MILLIS = 1_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+    private static final int READ_TIMEOUT_MILLIS = 3_000;
 
     /** More than any worker says of itself. */
     private static final int MOST_BYTES = 1_000;
@@ -105,10 +107,21 @@ final class SharedAddress implements AutoCloseable {
 
     /** Packets may be sent elsewhere although we listen, so only an answer counts. */
     private void look() {
-        String answer = probe();
+        String answer;
+        try {
+            answer = probe();
+        } catch (SocketTimeoutException slow) {
+            // The kernel has accepted the connection, so the holder is only busy.
+            if (available) {
+                return;
+            }
+            answer = server == null ? null : identity;
+        }
         if (answer == null) {
             misses++;
-            judge(available && misses < MOST_MISSES, "nobody answers there");
+            if (!available || misses >= MOST_MISSES) {
+                judge(false, "nobody answers there");
+            }
             return;
         }
         misses = 0;
@@ -125,13 +138,18 @@ final class SharedAddress implements AutoCloseable {
     /**
      * What is answered there; null for nothing. Asked all the time, so without the client that else
      * is used: it takes 5 MiB of memory.
+     *
+     * @throws SocketTimeoutException if the connection is accepted and the answer is late
      */
-    private @Nullable String probe() {
+    private @Nullable String probe() throws SocketTimeoutException {
         HttpURLConnection connection = null;
+        boolean connected = false;
         try {
             connection = (HttpURLConnection) who.toURL().openConnection(Proxy.NO_PROXY);
-            connection.setConnectTimeout(PROBE_MILLIS);
-            connection.setReadTimeout(PROBE_MILLIS);
+            connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+            connection.setReadTimeout(READ_TIMEOUT_MILLIS);
+            connection.connect();
+            connected = true;
             boolean refused = connection.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
             try (InputStream answer =
                     refused ? connection.getErrorStream() : connection.getInputStream()) {
@@ -140,6 +158,9 @@ final class SharedAddress implements AutoCloseable {
                         : new String(answer.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
             }
         } catch (IOException nobody) {
+            if (connected && nobody instanceof SocketTimeoutException late) {
+                throw late;
+            }
             return null;
         } finally {
             if (connection != null) {

@@ -17,6 +17,9 @@ import tools.jackson.databind.JsonNode;
  * its own port, so that it does not conflict with a server on all addresses of the machine.
  */
 public final class BalancerFronts {
+    /** The standby node listens before it has the address. */
+    static final String NONLOCAL_BIND = "ipv4/ip_nonlocal_bind";
+
     /** Above Linux's default range of ephemeral ports. */
     private static final int FIRST_LOCAL_PORT = 61_000;
 
@@ -100,7 +103,7 @@ public final class BalancerFronts {
         return false;
     }
 
-    private static boolean contains(String cidr, String address) {
+    static boolean contains(String cidr, String address) {
         if (cidr.contains(":") || address.contains(":")) {
             return false;
         }
@@ -124,8 +127,7 @@ public final class BalancerFronts {
         }
         for (JsonNode route : host.list("route show scope link match " + Cidr.address(address))) {
             if (!route.path("dst").asString().equals("default")) {
-                // The standby node listens before it has the address.
-                host.enable("ipv4/ip_nonlocal_bind");
+                host.enable(NONLOCAL_BIND);
                 return route.path("dev").asString();
             }
         }
@@ -146,9 +148,11 @@ public final class BalancerFronts {
                         flush table ip %1$s
                         table ip %1$s {
                             chain listeners { }
-                            chain remote { type nat hook prerouting priority -110; jump listeners; }
-                            chain own { type nat hook output priority -110; jump listeners; }
+                            chain remote { type nat hook prerouting priority -110; }
+                            chain own { type nat hook output priority -110; }
                         }
+                        add rule ip %1$s remote jump listeners
+                        add rule ip %1$s own jump listeners
                         """
                                 .formatted(table));
         for (BalancerNode node : nodes) {

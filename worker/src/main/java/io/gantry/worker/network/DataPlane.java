@@ -7,6 +7,8 @@ import io.gantry.common.traffic.BalancerNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,21 +19,33 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reconciles a worker's namespaces, devices and rules with the desired state. Not thread-safe. */
 public final class DataPlane {
+    private static final Logger log = LoggerFactory.getLogger(DataPlane.class);
+
     private final Shell host;
     private final Tunnel tunnel;
     private final int mtu;
     private final @Nullable String loopbackBalancers;
     private final NetworkNames names;
+    private final HostFilter filter;
+    private final AddressConflicts conflicts;
     private final Map<String, Router> routers = new HashMap<>();
-    private final Map<String, VpcNetwork> applied = new HashMap<>();
+    private final Map<String, LocalVpc> applied = new HashMap<>();
     private final Map<String, WiredNode> wired = new HashMap<>();
+
+    /** The public addresses that are routed to each router. */
+    private final Map<String, Set<String>> publicRoutes = new HashMap<>();
+
+    /** The routers whose uplink has to be configured again. */
+    private final Set<String> disconnected = new HashSet<>();
+
+    private Map<Uplink, LocalVpc> views = Map.of();
     private Set<Integer> resolving = Set.of();
     private boolean routesPublicAddresses = true;
-    private String appliedHostRules = "";
-    private String appliedListeners = "";
 
     DataPlane(Shell host, Tunnel tunnel, int mtu, @Nullable String loopbackBalancers) {
         this.loopbackBalancers = loopbackBalancers;
@@ -39,6 +53,8 @@ public final class DataPlane {
         this.tunnel = tunnel;
         this.mtu = mtu;
         names = new NetworkNames(tunnel.port());
+        filter = new HostFilter(host, names);
+        conflicts = new AddressConflicts(host);
     }
 
     /** Removes everything that the worker with this tunnel port has created on this machine. */
@@ -59,67 +75,124 @@ public final class DataPlane {
             throws IOException {
         removeStale(vpcs);
         Map<String, String> errors = new TreeMap<>();
-        Map<Uplink, LocalVpc> views = new LinkedHashMap<>();
+        Map<Uplink, LocalVpc> opened = new LinkedHashMap<>();
         for (VpcNetwork vpc : vpcs) {
-            String name = names.router(vpc);
             try {
                 var view = new LocalVpc(vpc, tunnel);
-                reconcile(name, view);
-                Objects.requireNonNull(routers.get(name))
-                        .routeQueries(view, resolving.contains(vpc.vni()));
+                opened.put(open(view).uplink(), view);
             } catch (IOException | IllegalArgumentException failure) {
                 errors.put(vpc.id(), String.valueOf(failure.getMessage()));
             }
-            Router router = routers.get(name);
-            if (router != null) {
-                views.put(router.uplink(), new LocalVpc(applied.getOrDefault(name, vpc), tunnel));
-            }
         }
-        if (!views.isEmpty()) {
-            applyHostRules(views, services);
+        views = opened;
+        // The host comes first, as a router sends it the metadata requests. Its failure must not
+        // keep security groups from being applied.
+        try {
+            if (!views.isEmpty()) {
+                filter.apply(views, services);
+            }
+        } finally {
+            for (LocalVpc view : views.values()) {
+                try {
+                    reconcile(view);
+                } catch (IOException | IllegalArgumentException failure) {
+                    errors.put(view.vpc().id(), String.valueOf(failure.getMessage()));
+                }
+            }
         }
         return errors;
     }
 
-    private void reconcile(String name, LocalVpc view) throws IOException {
-        if (view.vpc().equals(applied.get(name))) {
+    private Router open(LocalVpc view) throws IOException {
+        String name = names.router(view.vpc());
+        Router known = routers.get(name);
+        if (known != null && !disconnected.contains(name)) {
+            return known;
+        }
+        Router router = Router.open(host, name, view, mtu, known == null ? null : known.uplink());
+        host.ensureEnabled(sysctls(List.of(router.uplink())));
+        if (loopbackBalancers != null) {
+            router.routeLoopback(loopbackBalancers);
+        }
+        routers.put(name, router);
+        applied.remove(name);
+        disconnected.remove(name);
+        return router;
+    }
+
+    /** The metadata endpoint is on the loopback, and public addresses may be loopback addresses. */
+    private List<String> sysctls(Collection<Uplink> uplinks) {
+        var sysctls = new ArrayList<>(List.of("ipv4/ip_forward"));
+        for (Uplink uplink : uplinks) {
+            sysctls.add("ipv4/conf/" + uplink.device() + "/forwarding");
+            sysctls.add("ipv4/conf/" + uplink.device() + "/route_localnet");
+        }
+        if (!lanDevices().isEmpty()) {
+            sysctls.add(BalancerFronts.NONLOCAL_BIND);
+        }
+        return sysctls;
+    }
+
+    private void reconcile(LocalVpc view) throws IOException {
+        String name = names.router(view.vpc());
+        Router router = Objects.requireNonNull(routers.get(name));
+        if (!view.equals(applied.get(name))) {
+            applied.remove(name);
+            router.reconcile(view);
+            Set<String> addresses =
+                    routesPublicAddresses
+                            ? view.publicAddresses().keySet()
+                            : publicRoutes.get(name);
+            if (addresses == null) {
+                addresses = PublicRoutes.actual(host, router.uplink());
+            }
+            publicRoutes.put(name, addresses);
+            PublicRoutes.reconcile(host, router.uplink(), addresses);
+            applied.put(name, view);
+        }
+        router.routeQueries(view, resolving.contains(view.vpc().vni()));
+    }
+
+    /**
+     * Finds what other programs have removed from the host. It is restored at once, or by the next
+     * reconciliation. An intact host costs a few listings.
+     */
+    void repair() throws IOException {
+        if (views.isEmpty()) {
             return;
         }
-        applied.remove(name);
-        Router router = routers.get(name);
-        if (router == null) {
-            router = Router.open(host, name, view, mtu);
-            if (loopbackBalancers != null) {
-                router.routeLoopback(loopbackBalancers);
+        Set<String> links = new HashSet<>();
+        host.list("route show scope link")
+                .forEach(route -> links.add(route.path("dst").asString()));
+        for (var entry : routers.entrySet()) {
+            if (!links.contains(entry.getValue().uplink().hostAddress() + "/31")
+                    && disconnected.add(entry.getKey())) {
+                log.atWarn().addKeyValue("router", entry.getKey()).log("restoring an uplink");
             }
-            routers.put(name, router);
         }
-        router.reconcile(view);
-        if (routesPublicAddresses) {
-            PublicRoutes.reconcile(host, router.uplink(), view.publicAddresses().keySet());
-            applied.put(name, view.vpc());
+        filter.repair(views);
+        host.ensureEnabled(sysctls(views.keySet()));
+        for (var entry : routers.entrySet()) {
+            Set<String> addresses = publicRoutes.getOrDefault(entry.getKey(), Set.of());
+            if (!addresses.isEmpty() && !disconnected.contains(entry.getKey())) {
+                PublicRoutes.reconcile(host, entry.getValue().uplink(), addresses);
+            }
         }
     }
 
-    private void applyHostRules(Map<Uplink, LocalVpc> views, HostRules.Services services)
-            throws IOException {
-        String rules = HostRules.nftables(names, views, services);
-        if (rules.equals(appliedHostRules)) {
-            return;
-        }
-        host.run(rules, "nft", "-f", "-");
-        host.enable("ipv4/ip_forward");
-        if (Shell.find("iptables") != null) {
-            host.run(
-                    HostRules.iptables(names, views.keySet()),
-                    "iptables-restore",
-                    "-w",
-                    "--noflush");
-            if (!host.succeeds("", "iptables", "-w", "-C", "FORWARD", "-j", names.chain())) {
-                host.run("", "iptables", "-w", "-I", "FORWARD", "-j", names.chain());
+    /** The result of {@link AddressConflicts#check}; call it every few seconds. */
+    Map<String, String> addressConflicts() throws IOException {
+        return conflicts.check(lanDevices());
+    }
+
+    private Map<String, String> lanDevices() {
+        Map<String, String> devices = new HashMap<>();
+        for (WiredNode each : wired.values()) {
+            if (each.device() != null) {
+                devices.put(each.node().address(), each.device());
             }
         }
-        appliedHostRules = rules;
+        return devices;
     }
 
     private void removeStale(List<VpcNetwork> vpcs) throws IOException {
@@ -130,6 +203,8 @@ public final class DataPlane {
         }
         routers.keySet().retainAll(desired);
         applied.keySet().retainAll(desired);
+        publicRoutes.keySet().retainAll(desired);
+        disconnected.retainAll(desired);
         for (String name : namespaces()) {
             if (desired.contains(name)) {
                 continue;
@@ -141,22 +216,8 @@ public final class DataPlane {
             }
         }
         if (vpcs.isEmpty()) {
-            removeHostRules();
+            filter.remove();
         }
-    }
-
-    private void removeHostRules() throws IOException {
-        appliedHostRules = "";
-        if (Shell.find("nft") == null
-                || !host.succeeds("", "nft", "list", "table", "ip", names.table())) {
-            return;
-        }
-        if (Shell.find("iptables") != null) {
-            host.succeeds("", "iptables", "-w", "-D", "FORWARD", "-j", names.chain());
-            host.succeeds("", "iptables", "-w", "-F", names.chain());
-            host.succeeds("", "iptables", "-w", "-X", names.chain());
-        }
-        host.run("", "nft", "delete", "table", "ip", names.table());
     }
 
     private List<String> namespaces() throws IOException {
@@ -181,9 +242,12 @@ public final class DataPlane {
 
     /**
      * Sets whether the next reconciliation changes the routes of public addresses. An outdated
-     * state must not, as an address may belong to another worker by now.
+     * state must not, as an address may belong to another worker by now; it keeps those it finds.
      */
     void routePublicAddresses(boolean enabled) {
+        if (enabled != routesPublicAddresses) {
+            applied.clear();
+        }
         routesPublicAddresses = enabled;
     }
 
@@ -224,11 +288,7 @@ public final class DataPlane {
     /** Forwards the listener ports of exactly these nodes. */
     void forwardListeners(List<BalancerNode> nodes) throws IOException {
         wired.keySet().retainAll(nodes.stream().map(BalancerNode::id).toList());
-        String rules = BalancerFronts.nftables(names, nodes);
-        if (!rules.equals(appliedListeners)) {
-            host.run(rules, "nft", "-f", "-");
-            appliedListeners = rules;
-        }
+        filter.forwardListeners(nodes);
     }
 
     /**

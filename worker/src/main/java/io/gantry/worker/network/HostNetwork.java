@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,19 +63,22 @@ public final class HostNetwork {
         return Math.min(MAX_UNDERLAY_MTU, underlay.getMTU()) - VXLAN_OVERHEAD_BYTES;
     }
 
-    /** The first IPv4 name server. The stub of systemd-resolved answers local clients only. */
-    static @Nullable String resolver() throws IOException {
-        String first = nameServer(Path.of("/etc/resolv.conf"));
-        return "127.0.0.53".equals(first)
-                ? nameServer(Path.of("/run/systemd/resolve/resolv.conf"))
-                : first;
+    /** The IPv4 name servers. The stub of systemd-resolved answers local clients only. */
+    static List<String> resolvers() throws IOException {
+        List<String> servers = nameServers(Path.of("/etc/resolv.conf"));
+        return servers.indexOf("127.0.0.53") == 0
+                ? nameServers(Path.of("/run/systemd/resolve/resolv.conf"))
+                : servers;
     }
 
-    static @Nullable String nameServer(Path file) throws IOException {
+    static List<String> nameServers(Path file) throws IOException {
         if (!Files.isReadable(file)) {
-            return null;
+            return List.of();
         }
-        Matcher line = NAME_SERVER.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-        return line.find() ? line.group(1) : null;
+        return NAME_SERVER
+                .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                .results()
+                .map(line -> line.group(1))
+                .toList();
     }
 }

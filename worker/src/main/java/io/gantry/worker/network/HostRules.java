@@ -25,31 +25,26 @@ final class HostRules {
             add table ip %1$s
             flush table ip %1$s
             table ip %1$s {
-              chain input {
-                type filter hook input priority -10
-                iifname "%3$s*" udp dport %2$d drop
-                iif != lo udp dport %2$d jump tunnel
-              }
+              chain input { type filter hook input priority -10; }
               chain tunnel { }
               chain forward { type filter hook forward priority -10; }
               chain services { type nat hook prerouting priority -110; }
               chain siblings { type nat hook output priority -100; }
               chain outbound { type nat hook postrouting priority srcnat; }
             }
+            add rule ip %1$s input iifname "%3$s*" udp dport %2$d drop
+            add rule ip %1$s input iif != lo udp dport %2$d jump tunnel
             """
                 .formatted(names.table(), names.port(), Uplink.DEVICE_PREFIX);
     }
 
     /** The input of {@code nft -f}. */
     static String nftables(NetworkNames names, Map<Uplink, LocalVpc> routers, Services services) {
-        List<Tunnel> peers =
-                routers.values().stream()
-                        .flatMap(view -> view.peers().stream())
-                        .distinct()
-                        .toList();
         Stream.Builder<String> rules = Stream.builder();
-        for (Tunnel peer : peers) {
-            rules.add("tunnel ip saddr " + peer.address() + " accept");
+        for (String sender : senders(routers.values())) {
+            rules.add("tunnel ip saddr " + sender + " accept");
+        }
+        for (Tunnel peer : peers(routers.values())) {
             // After masquerading, a container's packet would look like this worker's.
             rules.add(
                     "forward ip daddr %s udp dport %d drop".formatted(peer.address(), peer.port()));
@@ -62,12 +57,28 @@ final class HostRules {
                         .collect(Collectors.joining());
     }
 
+    static TunnelPolicies policies(NetworkNames names, Collection<LocalVpc> views) {
+        return new TunnelPolicies(names.port(), senders(views), peers(views));
+    }
+
+    private static List<Tunnel> peers(Collection<LocalVpc> views) {
+        return views.stream().flatMap(view -> view.peers().stream()).distinct().toList();
+    }
+
+    /** The addresses from which the tunnel port accepts packets. */
+    private static List<String> senders(Collection<LocalVpc> views) {
+        return peers(views).stream().map(Tunnel::address).distinct().toList();
+    }
+
     private static void uplink(
             Uplink uplink, LocalVpc view, Services services, Stream.Builder<String> rules) {
         String from = "iifname \"" + uplink.device() + '"';
         String toHost = "services " + from + " ip daddr " + uplink.hostAddress();
         if (services.endpointPort() != 0) {
-            rules.add(toHost + " tcp dport 80 dnat ip to 127.0.0.1:" + services.endpointPort());
+            // The routers of release 0.2.0 use port 80 until their rules are replaced.
+            rules.add(
+                    "%s tcp dport { 80, %d } dnat ip to 127.0.0.1:%d"
+                            .formatted(toHost, view.tunnel().port(), services.endpointPort()));
         }
         if (services.resolver() != null) {
             rules.add(

@@ -14,15 +14,20 @@ import tools.jackson.databind.JsonNode;
 final class PublicRoutes {
     private PublicRoutes() {}
 
-    static void reconcile(Shell host, Uplink uplink, Set<String> desired) throws IOException {
-        Set<String> stale = new HashSet<>();
+    /** The addresses that are routed to a router. */
+    static Set<String> actual(Shell host, Uplink uplink) throws IOException {
+        Set<String> addresses = new HashSet<>();
         for (JsonNode route : host.list("route show table local via " + uplink.routerAddress())) {
-            stale.add(route.path("dst").asString());
+            addresses.add(route.path("dst").asString());
         }
-        List<String> additions = new ArrayList<>();
+        return addresses;
+    }
+
+    static void reconcile(Shell host, Uplink uplink, Set<String> desired) throws IOException {
+        Set<String> stale = actual(host, uplink);
+        List<String> additions = proxyArp(host, desired);
         for (String address : desired) {
             if (!stale.remove(address)) {
-                additions.addAll(proxyArp(host, address));
                 additions.add(
                         "route replace %s/32 via %s table local"
                                 .formatted(address, uplink.routerAddress()));
@@ -32,11 +37,24 @@ final class PublicRoutes {
         host.batch("ip", additions);
     }
 
-    private static List<String> proxyArp(Shell host, String address) throws IOException {
-        if (!address.startsWith("127.")) {
-            for (JsonNode route : host.list("route show scope link match " + address)) {
-                if (!route.path("dst").asString().equals("default")) {
-                    return List.of(
+    /** Adds the missing entries. A device loses them when it goes down, while the routes stay. */
+    private static List<String> proxyArp(Shell host, Set<String> desired) throws IOException {
+        Set<String> missing = new HashSet<>(desired);
+        missing.removeIf(BalancerFronts::isLoopback);
+        if (!missing.isEmpty()) {
+            host.list("neigh show proxy")
+                    .forEach(entry -> missing.remove(entry.path("dst").asString()));
+        }
+        List<String> commands = new ArrayList<>();
+        if (missing.isEmpty()) {
+            return commands;
+        }
+        for (JsonNode route : host.list("route show scope link")) {
+            String network = route.path("dst").asString();
+            for (String address : List.copyOf(missing)) {
+                if (!network.equals("default") && BalancerFronts.contains(network, address)) {
+                    missing.remove(address);
+                    commands.add(
                             "neigh replace proxy "
                                     + address
                                     + " dev "
@@ -44,7 +62,7 @@ final class PublicRoutes {
                 }
             }
         }
-        return List.of();
+        return commands;
     }
 
     private static void remove(Shell host, Uplink uplink, Set<String> addresses)

@@ -42,13 +42,21 @@ final class RouteCommands {
                         own.isLoopback() ? "" : "local " + own.address());
     }
 
-    /** The default route comes last: it marks the router as complete. */
+    static List<String> configureHost(Uplink uplink) {
+        String link = uplink.hostAddress() + "/31 dev " + uplink.device();
+        return List.of(
+                "addr replace " + link,
+                "link set " + uplink.device() + " up",
+                "route replace " + link + " proto kernel scope link src " + uplink.hostAddress());
+    }
+
+    /** The tunnel comes last: once it is up, the router is complete. */
     static List<String> configureRouter(Uplink uplink) {
         return List.of(
-                "addr add " + uplink.routerAddress() + "/31 dev up0",
+                "addr replace " + uplink.routerAddress() + "/31 dev up0",
                 "link set up0 up",
-                "link set vx0 up",
-                "route add default via " + uplink.hostAddress());
+                "route replace default via " + uplink.hostAddress(),
+                "link set vx0 up");
     }
 
     /**

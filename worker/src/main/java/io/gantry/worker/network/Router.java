@@ -35,28 +35,37 @@ final class Router {
         resolving = unused ? false : null;
     }
 
-    /** Adopts the router if it is complete, and creates it otherwise. */
-    static Router open(Shell host, String name, LocalVpc view, int mtu) throws IOException {
+    /**
+     * Adopts the router if it is complete, and creates it otherwise. An adopted one gets back what
+     * its uplink has lost.
+     *
+     * @param previous the uplink that it had, if that is known
+     */
+    static Router open(Shell host, String name, LocalVpc view, int mtu, @Nullable Uplink previous)
+            throws IOException {
         Shell inside = Shell.in(name);
-        Uplink adopted = uplinkOf(name);
-        if (adopted != null) {
-            return new Router(inside, adopted, mtu, false);
+        boolean adopted =
+                Files.exists(NetworkNames.NAMESPACES.resolve(name))
+                        && !inside.outputOrNothing("ip", "link", "show", "up", "type", "vxlan")
+                                .isBlank();
+        if (!adopted) {
+            remove(host, name);
+            host.run("", "ip", "netns", "add", name);
+            inside.enable("ipv4/ip_forward");
+            inside.succeeds("1", "tee", "/proc/sys/net/ipv6/conf/default/disable_ipv6");
+            host.batch("ip", List.of(RouteCommands.createTunnel(name, view, mtu)));
         }
-        remove(host, name);
-        host.run("", "ip", "netns", "add", name);
-        inside.enable("ipv4/ip_forward");
-        inside.succeeds("1", "tee", "/proc/sys/net/ipv6/conf/default/disable_ipv6");
-        Uplink uplink = createUplink(host, name);
-        host.batch(
-                "ip",
-                List.of(
-                        "addr add " + uplink.hostAddress() + "/31 dev " + uplink.device(),
-                        RouteCommands.createTunnel(name, view, mtu)));
-        // The metadata endpoint is on the loopback, and public addresses may be loopback addresses.
-        host.enable("ipv4/conf/" + uplink.device() + "/route_localnet");
-        inside.run(RouterRules.render(view, uplink), "nft", "-f", "-");
+        Uplink uplink = adopted ? uplinkOf(name) : null;
+        if (uplink == null) {
+            if (adopted) {
+                inside.delete(List.of("link del up0"));
+            }
+            uplink = createUplink(host, name, previous);
+            inside.run(RouterRules.render(view, uplink), "nft", "-f", "-");
+        }
+        host.batch("ip", RouteCommands.configureHost(uplink));
         inside.batch("ip", RouteCommands.configureRouter(uplink));
-        return new Router(inside, uplink, mtu, true);
+        return new Router(inside, uplink, mtu, !adopted);
     }
 
     private static @Nullable Uplink uplinkOf(String name) throws IOException {
@@ -68,8 +77,12 @@ final class Router {
         return gateway.isString() ? Uplink.ofHostAddress(gateway.asString()) : null;
     }
 
-    private static Uplink createUplink(Shell host, String name) throws IOException {
-        int first = Math.floorMod(NetworkNames.hash(name), Uplink.SLOTS);
+    private static Uplink createUplink(Shell host, String name, @Nullable Uplink previous)
+            throws IOException {
+        int first =
+                previous == null
+                        ? Math.floorMod(NetworkNames.hash(name), Uplink.SLOTS)
+                        : previous.slot();
         for (int attempt = 0; attempt < Uplink.SLOTS; attempt++) {
             var uplink = new Uplink((first + attempt) % Uplink.SLOTS);
             try {

@@ -128,7 +128,11 @@ final class RouterRules {
         return chain;
     }
 
-    /** Egress and ingress are two base chains, so that a packet must pass both. */
+    /**
+     * Egress and ingress are two base chains, so that a packet must pass both. No rule relies on
+     * those of the host, which a firewall may flush: the host's loopback is closed here too, and
+     * the metadata endpoint is addressed at a TCP port where the host has no server.
+     */
     private static String baseChains(LocalVpc view, Uplink uplink) {
         return """
             table ip vpc {
@@ -140,7 +144,7 @@ final class RouterRules {
               chain destination {
                 type nat hook prerouting priority dstnat
                 iifname "up0" dnat ip to ip daddr map @public
-                iifname "t*" ip daddr %1$s tcp dport 80 dnat ip to %3$s
+                iifname "t*" ip daddr %1$s tcp dport 80 dnat ip to %3$s:%4$d
                 iifname "t*" ip daddr { %2$s, 169.254.169.253 } meta l4proto { tcp, udp } th dport 53 dnat ip to %3$s
               }
               chain input {
@@ -150,6 +154,7 @@ final class RouterRules {
               chain egress {
                 type filter hook forward priority 0; policy drop
                 ct state vmap { established : accept, related : accept, invalid : drop }
+                oifname "up0" ip daddr 127.0.0.0/16 drop
                 ct status dnat accept
                 iifname "vx0" oifname "t*" accept
                 oifname "up0" ip daddr @cidrs drop
@@ -166,7 +171,11 @@ final class RouterRules {
               chain outbound { type nat hook postrouting priority srcnat; oifname "up0" masquerade; }
             }
             """
-                .formatted(TaskNetworks.ENDPOINT_ADDRESS, view.resolver(), uplink.hostAddress());
+                .formatted(
+                        TaskNetworks.ENDPOINT_ADDRESS,
+                        view.resolver(),
+                        uplink.hostAddress(),
+                        view.tunnel().port());
     }
 
     private String groupChain(Group group) {

@@ -58,6 +58,11 @@ public record Shell(@Nullable Path namespace) {
         return execute(input, command).status() == 0;
     }
 
+    /** For listing what may be gone. */
+    String outputOrNothing(String... command) throws IOException {
+        return execute("", command).output();
+    }
+
     void batch(String tool, List<String> commands) throws IOException {
         if (!commands.isEmpty()) {
             run(String.join("\n", commands) + '\n', tool, "-batch", "-");
@@ -78,6 +83,15 @@ public record Shell(@Nullable Path namespace) {
 
     void enable(String sysctl) throws IOException {
         run("1", "tee", "/proc/sys/net/" + sysctl);
+    }
+
+    /** Enables those that are not, as writing some of them resets others. */
+    void ensureEnabled(List<String> sysctls) throws IOException {
+        var command = new ArrayList<>(List.of("grep", "-Lx", "1"));
+        sysctls.forEach(sysctl -> command.add("/proc/sys/net/" + sysctl));
+        for (String file : outputOrNothing(command.toArray(String[]::new)).lines().toList()) {
+            run("1", "tee", file);
+        }
     }
 
     private Result execute(String input, String... command) throws IOException {

@@ -10,6 +10,7 @@ import io.gantry.common.traffic.BalancerNode;
 import io.gantry.worker.network.NetworkSettings.Mode;
 import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes the desired state of VPCs from the control plane and attaches tasks to them. One thread
- * makes all changes; it skips states that were superseded and retries what failed.
+ * makes all changes; it skips states that were superseded and retries what failed. The {@link
+ * HostMonitor} shares it.
  */
 public final class VpcNetworks implements TaskNetworks, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(VpcNetworks.class);
@@ -53,6 +55,8 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
 
     private final LoopThread loop = new LoopThread("network");
     private final AtomicReference<@Nullable Desired> pending = new AtomicReference<>();
+    private final HostMonitor monitor = new HostMonitor(loop);
+    private @Nullable Desired latest;
     private boolean retrying;
     private volatile Applied applied = new Applied(List.of(), Map.of(), new CountDownLatch(1));
 
@@ -156,7 +160,9 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
             return;
         }
         List<VpcNetwork> vpcs = desired.vpcs();
+        latest = desired;
         if (plane != null) {
+            monitor.watch(plane, !vpcs.isEmpty(), this::reconcileAgain);
             plane.routePublicAddresses(!desired.restored());
             plane.resolveIn(
                     desired.dns().vpcs().stream()
@@ -180,6 +186,16 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         }
     }
 
+    private void reconcileAgain() {
+        pending.compareAndSet(null, latest);
+        reconcile();
+    }
+
+    /** The problems of this worker's network that it cannot repair, as sentences. */
+    public List<String> findings() {
+        return monitor.findings();
+    }
+
     private void retry() {
         retrying = false;
         reconcile();
@@ -191,8 +207,7 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
                     ? Map.of()
                     : plane.reconcile(
                             vpcs,
-                            new HostRules.Services(
-                                    endpointPort.getAsInt(), HostNetwork.resolver()));
+                            new HostRules.Services(endpointPort.getAsInt(), monitor.resolver()));
         } catch (IOException | RuntimeException failure) {
             Map<String, String> errors = new TreeMap<>(Map.of("host", failure.toString()));
             vpcs.forEach(vpc -> errors.put(vpc.id(), String.valueOf(failure.getMessage())));
@@ -282,9 +297,12 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         Path namespace =
                 onLoop(
                         () -> {
-                            if (!Files.exists(resolvConf) || Files.size(resolvConf) == 0) {
-                                Files.createDirectories(directory);
-                                Files.writeString(resolvConf, "nameserver " + resolver + '\n');
+                            // In place, as other tasks have it mounted; a power cut may have torn
+                            // it.
+                            Files.createDirectories(directory);
+                            try (var file = new RandomAccessFile(resolvConf.toFile(), "rw")) {
+                                file.writeBytes("nameserver " + resolver + '\n');
+                                file.setLength(file.getFilePointer());
                             }
                             return Objects.requireNonNull(plane)
                                     .createNamespace(attachment.vpc(), attachment.eni(), mac(task));

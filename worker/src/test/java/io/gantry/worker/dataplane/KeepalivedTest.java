@@ -47,6 +47,10 @@ final class KeepalivedTest {
             throws Exception {
         Path old = directory.resolve("old");
         Path successor = directory.resolve("successor");
+        // As after a power cut, when the stored process ids belong to other programs.
+        Files.createDirectories(old);
+        Files.writeString(old.resolve("keepalived.pid"), ProcessHandle.current().pid() + "\n");
+        Files.write(old.resolve("vrrp.pid"), new byte[5]);
         Process takeover =
                 new ProcessBuilder(
                                 "unshare",

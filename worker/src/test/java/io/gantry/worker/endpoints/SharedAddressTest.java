@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -121,6 +122,31 @@ class SharedAddressTest {
         address.begin();
         assertThat(address.available()).isFalse();
         server.close().await();
+    }
+
+    @Test
+    void aHolderThatAnswersLateKeepsTheAddress() throws Exception {
+        var answer = new CountDownLatch(1);
+        var front =
+                new HttpFront(
+                        vertx(),
+                        _ -> {
+                            try {
+                                answer.await();
+                            } catch (InterruptedException stopped) {
+                                Thread.currentThread().interrupt();
+                            }
+                            return Reply.text(200, "gantry 1");
+                        },
+                        null,
+                        "t");
+        var address = new SharedAddress(ADDRESS, port, plain(), front, "gantry 1", time);
+
+        address.begin();
+
+        answer.countDown();
+        assertThat(address.available()).isTrue();
+        address.close();
     }
 
     @Test

@@ -59,12 +59,12 @@ final class NetworkSettingsTest {
     }
 
     @Test
-    void theResolverIsTheFirstIpv4NameServer(@TempDir Path directory) throws Exception {
+    void theResolversAreTheIpv4NameServers(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("resolv.conf");
-        assertThat(HostNetwork.nameServer(file)).isNull();
+        assertThat(HostNetwork.nameServers(file)).isEmpty();
         Files.writeString(
                 file,
                 "# nameserver 192.0.2.1\r\nnameserver 2001:db8::1\r\nnameserver\t192.0.2.53 # é\r\nnameserver 192.0.2.9");
-        assertThat(HostNetwork.nameServer(file)).isEqualTo("192.0.2.53");
+        assertThat(HostNetwork.nameServers(file)).containsExactly("192.0.2.53", "192.0.2.9");
     }
 }

@@ -104,6 +104,15 @@ final class Testbed implements AutoCloseable {
         }
     }
 
+    DataPlane worker(String tunnel) {
+        return workers.get(tunnel);
+    }
+
+    /** Runs a shell script on a host or in a task. */
+    String sh(String in, String script) throws IOException {
+        return shell(in).run("", "sh", "-ec", script);
+    }
+
     /** Sends each worker the VPCs in which it has tasks, and starts a server in each new task. */
     void apply(VpcNetwork... vpcs) throws IOException {
         for (var worker : workers.entrySet()) {
@@ -175,7 +184,7 @@ final class Testbed implements AutoCloseable {
         return answer;
     }
 
-    private Process python(String in, String... scriptAndArguments) throws IOException {
+    Process python(String in, String... scriptAndArguments) throws IOException {
         List<String> command =
                 new ArrayList<>(
                         List.of(

@@ -1,0 +1,88 @@
+package io.gantry.worker.network;
+
+import io.gantry.common.time.Timers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks the host every few seconds while the worker has routers. Runs on their loop. */
+final class HostMonitor {
+    private static final Logger log = LoggerFactory.getLogger(HostMonitor.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(3);
+
+    private final Timers loop;
+    private boolean needed;
+    private boolean scheduled;
+    private @Nullable Thread choosing;
+    private volatile @Nullable String resolver;
+    private volatile List<String> findings = List.of();
+
+    HostMonitor(Timers loop) {
+        this.loop = loop;
+    }
+
+    /** Starts or stops the checks; {@code reconcile} follows each. */
+    void watch(DataPlane plane, boolean hasRouters, Runnable reconcile) {
+        needed = hasRouters;
+        if (needed && !scheduled) {
+            scheduled = true;
+            loop.after(INTERVAL, () -> check(plane, reconcile));
+        }
+    }
+
+    private void check(DataPlane plane, Runnable reconcile) {
+        scheduled = false;
+        watch(plane, needed, reconcile);
+        if (!needed) {
+            findings = List.of();
+            return;
+        }
+        if (choosing == null || !choosing.isAlive()) {
+            choosing = Thread.startVirtualThread(this::chooseResolver);
+        }
+        List<String> found = new ArrayList<>();
+        try {
+            plane.repair();
+            plane.addressConflicts()
+                    .forEach(
+                            (address, mac) ->
+                                    found.add(
+                                            "this machine and %s both hold the balancer address %s: admit VRRP (IP protocol 112 to 224.0.0.178) between the workers, or free the address"
+                                                    .formatted(mac, address)));
+        } catch (IOException failure) {
+            found.add("the host's rules and routes cannot be checked: " + failure.getMessage());
+        }
+        reconcile.run();
+        found.stream()
+                .filter(finding -> !findings.contains(finding))
+                .forEach(finding -> log.atWarn().log(finding));
+        findings = List.copyOf(found);
+    }
+
+    private void chooseResolver() {
+        try {
+            String chosen = HostResolver.choose(HostNetwork.resolvers(), ResolverRoute.PORT);
+            if (resolver != null && !resolver.equals(chosen)) {
+                log.atInfo().addKeyValue("address", chosen).log("tasks get another name server");
+            }
+            resolver = chosen;
+        } catch (IOException beingReplaced) {
+            log.atDebug().setCause(beingReplaced).log("name servers not read");
+        }
+    }
+
+    /** The name server for tasks; null if the host has none. */
+    @Nullable String resolver() throws IOException {
+        String chosen = resolver;
+        return chosen != null ? chosen : HostNetwork.resolvers().stream().findFirst().orElse(null);
+    }
+
+    /** May be called from any thread. */
+    List<String> findings() {
+        return findings;
+    }
+}
