@@ -371,7 +371,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private void reject(HttpServerRequest request, HttpReply reply) {
-        Responses.discardAndClose(vertx, request);
+        RequestDrain.start(vertx, request);
         Responses.write(request.response(), reply);
     }
 

@@ -4,7 +4,6 @@ import io.gantry.common.wire.HttpReply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -17,24 +16,10 @@ import org.slf4j.LoggerFactory;
 /** Writes buffered responses, on the event loop. */
 final class Responses {
     private static final Logger log = LoggerFactory.getLogger(Responses.class);
-    private static final int LINGER_MILLIS = 2_000;
 
     private Responses() {}
 
-    /**
-     * Lets the rest of a rejected request arrive unread for a while, so that the client sees the
-     * answer; then the connection ends, whether the client does or not.
-     */
-    static void discardAndClose(Vertx vertx, HttpServerRequest request) {
-        request.handler(part -> {});
-        HttpConnection connection = request.connection();
-        long linger = vertx.setTimer(LINGER_MILLIS, late -> close(connection));
-        request.endHandler(end -> close(connection));
-        connection.closeHandler(closed -> vertx.cancelTimer(linger));
-        request.response().putHeader("connection", "close");
-    }
-
-    private static void close(HttpConnection connection) {
+    static void close(HttpConnection connection) {
         connection.close().onFailure(gone -> log.atDebug().setCause(gone).log("client left"));
     }
 

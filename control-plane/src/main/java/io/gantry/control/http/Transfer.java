@@ -105,7 +105,7 @@ final class Transfer implements Runnable {
         response.await(
                 () -> {
                     if (!consumed && !request.isEnded()) {
-                        Responses.discardAndClose(context.owner(), request);
+                        RequestDrain.start(context.owner(), request);
                     }
                     request.resume();
                     request.response()

@@ -2,6 +2,7 @@ package io.gantry.control.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
@@ -24,6 +25,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransferTest implements TransferEndpoint {
     private final Vertx vertx = Vertx.vertx();
@@ -132,6 +135,48 @@ class TransferTest implements TransferEndpoint {
         send("PUT /other", "content-length: 100\r\n", new byte[50]);
         assertThat(response()).contains("connection: close").endsWith("<denied>");
         socket.getOutputStream().write(new byte[50]);
+        assertThat(response()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "content-length: 2\r\n\r\n{}",
+                "connection: close\r\ncontent-length: 2\r\n\r\n{}",
+                "transfer-encoding: chunked\r\n\r\n0\r\n\r\n"
+            })
+    void answersWhenTheUnreadBodyHasArrivedAlready(String rest) throws IOException {
+        socket.getOutputStream()
+                .write(("PUT /other HTTP/1.1\r\nhost: x\r\n" + rest).getBytes(US_ASCII));
+        assertThat(response()).startsWith("HTTP/1.1 403").endsWith("<denied>");
+        assertThat(response()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "connection: close\r\n"})
+    void answersAClientThatReadsOnlyAfterItHasSentEverything(String header) throws IOException {
+        send("PUT /other", header + "content-length: 20000000\r\n", new byte[20_000_000]);
+        assertThat(response()).startsWith("HTTP/1.1 403").endsWith("<denied>");
+    }
+
+    @Test
+    void stopsDrainingABodyThatIsTooLong() throws IOException {
+        send("PUT /other", "content-length: 1000000000\r\n", new byte[0]);
+        assertThat(response()).endsWith("<denied>");
+        var part = new byte[1 << 20];
+        assertThatIOException()
+                .isThrownBy(
+                        () -> {
+                            for (int i = 0; i < 150; i++) {
+                                socket.getOutputStream().write(part);
+                            }
+                        });
+    }
+
+    @Test
+    void stopsDrainingABodyThatPauses() throws IOException {
+        send("PUT /other", "content-length: 100\r\n", new byte[50]);
+        assertThat(response()).endsWith("<denied>");
         assertThat(response()).isEmpty();
     }
 
