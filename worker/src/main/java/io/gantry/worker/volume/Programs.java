@@ -3,6 +3,7 @@ package io.gantry.worker.volume;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gantry.worker.runtime.Executables;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Runs programs. They may take any time, but are killed when they stop reading and writing. */
@@ -22,6 +24,9 @@ final class Programs {
 
     /** An idle Go program still reads a few bytes from its own pipes. */
     private static final long MIN_PROGRESS_BYTES = 16 << 10;
+
+    /** Lets restic remove its lock. */
+    private static final Duration ABORT_GRACE = Duration.ofSeconds(5);
 
     private static final int MAX_OUTPUT_BYTES = 16 << 20;
     private static final Map<String, String> PACKAGES =
@@ -82,12 +87,18 @@ final class Programs {
 
     /** Runs commands as a pipeline. None of them runs any more when this returns or throws. */
     static Result pipe(ProcessBuilder... commands) throws IOException, InterruptedException {
+        return pipe(_ -> false, commands);
+    }
+
+    /** The same, but a program is stopped once it prints an error line that {@code aborts}. */
+    static Result pipe(Predicate<String> aborts, ProcessBuilder... commands)
+            throws IOException, InterruptedException {
         List<Process> processes = ProcessBuilder.startPipeline(List.of(commands));
         try {
             processes.getFirst().getOutputStream().close();
             CompletableFuture<String> output = read(processes.getLast().getInputStream());
             List<CompletableFuture<String>> errors = new ArrayList<>();
-            processes.forEach(process -> errors.add(read(process.getErrorStream())));
+            processes.forEach(process -> errors.add(readErrors(process, aborts)));
             int status = 0;
             for (Process process : processes) {
                 if (!await(process, processes)) {
@@ -143,6 +154,34 @@ final class Programs {
         if (process.onExit().completeOnTimeout(process, 1, TimeUnit.MINUTES).join().isAlive()) {
             process.destroyForcibly();
         }
+    }
+
+    private static CompletableFuture<String> readErrors(Process process, Predicate<String> aborts) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    var text = new StringBuilder();
+                    try (BufferedReader lines = process.errorReader(UTF_8)) {
+                        for (String line; (line = lines.readLine()) != null; ) {
+                            if (text.length() < MAX_OUTPUT_BYTES) {
+                                text.append(line).append('\n');
+                            }
+                            if (aborts.test(line)) {
+                                abort(process.toHandle());
+                            }
+                        }
+                        return text.toString();
+                    } catch (IOException terminated) {
+                        return text.toString();
+                    }
+                },
+                Thread.ofPlatform().daemon()::start);
+    }
+
+    /** Unlike {@link Process#destroy}, this leaves the output readable. */
+    private static void abort(ProcessHandle process) {
+        process.destroy();
+        CompletableFuture.delayedExecutor(ABORT_GRACE.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(process::destroyForcibly);
     }
 
     private static CompletableFuture<String> read(InputStream stream) {

@@ -53,7 +53,7 @@ final class Restic {
         client.initialize();
         return client.summary(
                 client.check(
-                        Programs.pipe(
+                        pipe(
                                 Programs.command(
                                         "tar",
                                         "--create",
@@ -70,7 +70,7 @@ final class Restic {
             throws IOException, InterruptedException {
         var client = new Client(snapshot.repository());
         client.check(
-                Programs.pipe(
+                pipe(
                         client.command(NO_LOCK, "dump", id(snapshot), ARCHIVE),
                         Programs.command(
                                 "tar",
@@ -89,9 +89,7 @@ final class Restic {
         client.initialize();
         Path parent = directory.resolveSibling(".");
         Result result =
-                Programs.pipe(
-                        client.backup(tag, "--", directory.getFileName())
-                                .directory(parent.toFile()));
+                pipe(client.backup(tag, "--", directory.getFileName()).directory(parent.toFile()));
         if (result.status() != INCOMPLETE) {
             return client.summary(client.check(result));
         }
@@ -150,6 +148,11 @@ final class Restic {
         // Repacking needs space, so the packs that are wholly unused go first.
         client.run("prune", "--max-repack-size", "0");
         client.run("prune");
+    }
+
+    private static Result pipe(ProcessBuilder... commands)
+            throws IOException, InterruptedException {
+        return Programs.pipe(ResticErrors::isHopelessRetry, commands);
     }
 
     private static String id(ResticSnapshot snapshot) throws VolumeException {
@@ -226,7 +229,7 @@ final class Restic {
         }
 
         String run(Object... arguments) throws IOException, InterruptedException {
-            return check(Programs.pipe(command(arguments)));
+            return check(pipe(command(arguments)));
         }
 
         String check(Result result) throws IOException, InterruptedException {
@@ -237,15 +240,19 @@ final class Restic {
                     ResticErrors.of(result.errors().replace(encode(repository.secret()), "***"));
             if (failure.retry() == Retry.ALWAYS) {
                 // Removes only the locks of processes that have ended.
-                Programs.pipe(command("unlock"));
+                pipe(command("unlock"));
             } else if (failure.retry() == Retry.LIMITED) {
                 endpoint.compareAndSet(node, (node + 1) % endpoints.size());
+            }
+            if (ResticErrors.isHopelessRetry(result.errors())) {
+                // restic may have left its lock, which would stop other workers from pruning.
+                pipe(new Client(repository).command("unlock"));
             }
             throw failure;
         }
 
         boolean exists() throws IOException, InterruptedException {
-            Result config = Programs.pipe(command(NO_LOCK, "cat", "config"));
+            Result config = pipe(command(NO_LOCK, "cat", "config"));
             if (config.status() != 0 && ResticErrors.isMissingRepository(config.errors())) {
                 return false;
             }

@@ -18,6 +18,11 @@ final class ResticErrors {
     private static final Pattern NO_REPOSITORY =
             Pattern.compile("<config/\\w*> does not exist|repository does not exist");
 
+    /** Go prints the delay as in 750ms, 4.2s or 1m3s. */
+    private static final Pattern HOPELESS_RETRY =
+            Pattern.compile(
+                    "returned error, retrying after (([3-9]|\\d\\d)(\\.\\d+)?s:|\\d+m\\d|.*dial tcp)");
+
     private static final List<Cause> CAUSES =
             List.of(
                     new Cause(
@@ -52,6 +57,14 @@ final class ResticErrors {
 
     static boolean isMissingRepository(String errors) {
         return NO_REPOSITORY.matcher(errors).find();
+    }
+
+    /**
+     * Whether a line says that a node cannot be reached, or that a request has failed so often that
+     * restic waits 3 s or more. From version 0.17 on, it would retry at that node for 15 minutes.
+     */
+    static boolean isHopelessRetry(String line) {
+        return HOPELESS_RETRY.matcher(line).find();
     }
 
     static VolumeException of(String errors) {
