@@ -3,11 +3,12 @@
 # See docs/cluster-autoscaling.md for the contract.
 #
 # POOL has a line "HOST MAC" for each server. Each has Gantry installed and accepts root's SSH key.
-# STATE records which instance has which server; all nodes must share it.
+# STATE records which instance has which server. Under systemd, a node can write only below
+# /var/lib/gantry/control-plane. With several nodes, mount one shared directory at STATE on each.
 set -euo pipefail
 
 POOL=${POOL:-/etc/gantry/pool}
-STATE=${STATE:-/var/lib/gantry/pool}
+STATE=${STATE:-/var/lib/gantry/control-plane/pool}
 action=$1
 instance=$2
 
@@ -32,7 +33,10 @@ remote() {
     ssh -o BatchMode=yes -o ConnectTimeout=5 "root@$host" bash -es
 }
 
-mkdir -p "$STATE"
+if ! mkdir -p "$STATE" || [[ ! -w $STATE ]]; then
+    echo "Cannot write to $STATE." >&2
+    exit 1
+fi
 case $action in
 launch)
     read -r token
