@@ -26,6 +26,8 @@ record ClientEnvironment(
         if (caFile != null && "https".equals(endpoint.getScheme())) {
             variables.put("AWS_CA_BUNDLE", caFile.toAbsolutePath());
         }
+        // Otherwise session-manager-plugin connects to AWS's own hosts only.
+        variables.put("AWS_SSM_PLUGIN_ADDITIONAL_STREAM_HOSTS", host());
         variables.put("AWS_EC2_METADATA_DISABLED", true);
         // If a profile set this, clients would send their requests to AWS.
         variables.put("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", false);
@@ -35,5 +37,10 @@ record ClientEnvironment(
                 (name, value) ->
                         code.append("export %s=%s;\n".formatted(name, ShellText.word(value))));
         return code.toString();
+    }
+
+    /** Without the port, and without the brackets of an IPv6 address. */
+    private String host() {
+        return endpoint.getAuthority().replaceAll(":\\d+$|[\\[\\]]", "");
     }
 }

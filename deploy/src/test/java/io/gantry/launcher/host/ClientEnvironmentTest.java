@@ -8,6 +8,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientEnvironmentTest {
     private static final String AWKWARD = "it's $(echo a) `echo b` \"c\" \\ ; * ~";
@@ -32,6 +34,17 @@ class ClientEnvironmentTest {
         assertThat(evaluate("http://127.0.0.1:8700"))
                 .contains("AWS_ENDPOINT_URL=http://127.0.0.1:8700")
                 .noneMatch(line -> line.startsWith("AWS_CA_BUNDLE"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://10.0.0.1:8700, 10.0.0.1",
+        "https://gantry.example, gantry.example",
+        "http://[::1]:8700, ::1"
+    })
+    void theSessionManagerPluginTrustsTheEndpointsHost(String endpoint, String host)
+            throws Exception {
+        assertThat(evaluate(endpoint)).contains("AWS_SSM_PLUGIN_ADDITIONAL_STREAM_HOSTS=" + host);
     }
 
     private static List<String> evaluate(String endpoint) throws Exception {
