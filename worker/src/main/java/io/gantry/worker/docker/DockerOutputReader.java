@@ -1,6 +1,7 @@
 package io.gantry.worker.docker;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
@@ -8,20 +9,30 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Follows a container's output through the engine's logs endpoint. It parses the frames itself,
  * because the client library splits them and so hides where a record's timestamp is.
  */
 final class DockerOutputReader implements OutputReader {
+    private static final Logger log = LoggerFactory.getLogger(DockerOutputReader.class);
+    private static final long EXIT_CODE_AFTER_REBOOT = 255;
+
+    /** Stands where a record has its timestamp. */
+    private static final String TERMINAL_ERROR = "Error grabbing logs: ";
+
     private static final int MAX_QUEUED_CHUNKS = 256;
     private static final int STDOUT_FRAME = 1;
     private static final int STDERR_FRAME = 2;
@@ -84,43 +95,98 @@ final class DockerOutputReader implements OutputReader {
     }
 
     private void follow(long sinceSeconds) throws IOException, InterruptedException {
-        boolean terminal =
-                Boolean.TRUE.equals(
-                        client.inspectContainerCmd(runtimeId).exec().getConfig().getTty());
-        String path =
-                "/containers/%s/logs?stdout=1&stderr=1&follow=1&timestamps=1&since=%d"
-                        .formatted(runtimeId, sinceSeconds);
-        try (EngineSocket socket = EngineSocket.get(DockerConnection.settings(), path)) {
-            if (terminal) {
-                readLines(socket.output());
-            } else {
-                readFrames(new DataInputStream(socket.output()));
+        InspectContainerResponse container = inspect();
+        // Docker 20.10 ends a damaged log without an error.
+        if (Objects.equals(container.getState().getExitCodeLong(), EXIT_CODE_AFTER_REBOOT)) {
+            repair(container);
+        }
+        String error = read(container, "since=" + sinceSeconds);
+        if (error != null) {
+            container = inspect();
+            if (repair(container)) {
+                throw new IOException("the engine's log was damaged, and is repaired");
+            }
+            log.atWarn()
+                    .addKeyValue("id", runtimeId)
+                    .addKeyValue("error", error)
+                    .log("the engine cannot read a container's log; skipping to its end");
+            if (isRunning(container)) {
+                var _ = read(container, "tail=0");
             }
         }
-        if (Boolean.TRUE.equals(
-                client.inspectContainerCmd(runtimeId).exec().getState().getRunning())) {
+        if (isRunning(inspect())) {
             throw new IOException("the engine closed the log of a running container");
         }
     }
 
-    private void readFrames(DataInputStream in) throws IOException, InterruptedException {
+    private InspectContainerResponse inspect() {
+        return client.inspectContainerCmd(runtimeId).exec();
+    }
+
+    private static boolean isRunning(InspectContainerResponse container) {
+        return Boolean.TRUE.equals(container.getState().getRunning());
+    }
+
+    /** False if there is no damage, or the worker cannot write to the engine's files. */
+    private boolean repair(InspectContainerResponse container) {
+        String path = container.getLogPath();
+        if (path == null || !path.endsWith("-json.log") || !DockerConnection.isLocal()) {
+            return false;
+        }
+        try {
+            long damaged = TornLogs.repair(Path.of(path), isRunning(container));
+            if (damaged > 0) {
+                log.atWarn()
+                        .addKeyValue("id", runtimeId)
+                        .addKeyValue("bytes", damaged)
+                        .log("skipping the damaged part of a container's log");
+            }
+            return damaged > 0;
+        } catch (IOException inaccessible) {
+            log.atDebug().setCause(inaccessible).log("cannot repair a container's log");
+            return false;
+        }
+    }
+
+    /** Returns the error with which the engine ended the log, or null. */
+    private @Nullable String read(InspectContainerResponse container, String range)
+            throws IOException, InterruptedException {
+        String path =
+                "/containers/%s/logs?stdout=1&stderr=1&follow=1&timestamps=1&%s"
+                        .formatted(runtimeId, range);
+        try (EngineSocket socket = EngineSocket.get(DockerConnection.settings(), path)) {
+            return Boolean.TRUE.equals(container.getConfig().getTty())
+                    ? readLines(socket.output())
+                    : readFrames(new DataInputStream(socket.output()));
+        }
+    }
+
+    private @Nullable String readFrames(DataInputStream in)
+            throws IOException, InterruptedException {
         for (int type = in.read(); type >= 0; type = in.read()) {
             in.skipNBytes(FRAME_PADDING_BYTES);
             int length = in.readInt();
             String record = new String(in.readNBytes(length), StandardCharsets.ISO_8859_1);
-            if (record.length() < length || (type != STDOUT_FRAME && type != STDERR_FRAME)) {
-                throw new IOException("the engine sent an incomplete log frame or an error");
+            if (record.length() < length) {
+                throw new IOException("the engine sent an incomplete log frame");
+            }
+            if (type != STDOUT_FRAME && type != STDERR_FRAME) {
+                return record.strip();
             }
             enqueue(type == STDOUT_FRAME ? Output.STDOUT : Output.STDERR, record);
         }
+        return null;
     }
 
     /** The records of a terminal have no frames. */
-    private void readLines(InputStream in) throws IOException, InterruptedException {
+    private @Nullable String readLines(InputStream in) throws IOException, InterruptedException {
         var record = new StringBuilder();
         for (int next = in.read(); next >= 0; next = in.read()) {
             record.append((char) next);
             if (next == '\n' || record.length() == MAX_RECORD_BYTES) {
+                if (record.lastIndexOf(TERMINAL_ERROR, 0) == 0) {
+                    return record.toString().strip();
+                }
                 enqueue(Output.STDOUT, record.toString());
                 record.setLength(0);
             }
@@ -128,6 +194,7 @@ final class DockerOutputReader implements OutputReader {
         if (!record.isEmpty()) {
             enqueue(Output.STDOUT, record.toString());
         }
+        return null;
     }
 
     private void enqueue(Output output, String record) throws IOException, InterruptedException {

@@ -2,11 +2,15 @@ package io.gantry.worker.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.acs.AcsContainer;
 import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -53,5 +57,27 @@ final class DockerOutputReaderTest {
         }
         assertThat(text.toString().lines().map(Integer::valueOf).toList())
                 .isEqualTo(IntStream.rangeClosed(1, 20_000).boxed().toList());
+    }
+
+    @Test
+    @Timeout(60)
+    @Tag("not-podman")
+    void theLinesBeforeAndAfterATornRecordAreRead() throws Exception {
+        // The engine records this exit code for the containers that a power cut has ended.
+        AcsContainer container = Engine.shell("web", "seq 3; exit 255").build();
+        String id = engine.start(container).runtimeId();
+        engine.exited(container);
+        Path file = Path.of(engine.inspect(id).getLogPath());
+        List<String> lines = Files.readAllLines(file);
+        Files.writeString(file, lines.get(0) + "\n{\"log\":\"2\0\0\0" + lines.get(2) + "\n\0\0");
+
+        var text = new StringBuilder();
+        try (OutputReader reader = engine.runtime().streams().output(id, Map.of())) {
+            while (!reader.ended()) {
+                OutputReader.Chunk chunk = reader.poll(Duration.ofSeconds(1));
+                text.append(chunk == null ? "" : chunk.bytes());
+            }
+        }
+        assertThat(text).hasToString("1\n3\n");
     }
 }
