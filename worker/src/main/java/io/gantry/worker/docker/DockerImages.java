@@ -202,7 +202,9 @@ final class DockerImages {
                 try {
                     return pull(flight);
                 } catch (IOException | RuntimeException failure) {
-                    if (attempt >= settings.attempts() || !PullErrors.mayPass(failure)) {
+                    if (attempt >= settings.attempts()
+                            || !PullErrors.mayPass(failure)
+                            || (PullErrors.isUnreachable(failure) && hasFallback(flight.image()))) {
                         throw failure;
                     }
                     log.atWarn()
@@ -218,6 +220,10 @@ final class DockerImages {
         } finally {
             slots.release();
         }
+    }
+
+    private boolean hasFallback(String image) {
+        return behavior != PullBehavior.ALWAYS && inspect(image) != null;
     }
 
     private @Nullable String pull(Flight flight) throws IOException, InterruptedException {

@@ -22,6 +22,12 @@ final class PullErrors {
                             + "|unsupported|not supported|\\b(401|403|404)\\b");
     private static final Pattern DENIED =
             Pattern.compile("denied|unauthorized|authentication required|no basic auth|forbidden");
+    // Go's network errors, and the worker's own limit for the first answer.
+    private static final Pattern UNREACHABLE =
+            Pattern.compile(
+                    "dial (tcp|udp)|no such host|no route to host|network is unreachable|connection refused"
+                            + "|i/o timeout|tls handshake timeout|client\\.timeout exceeded"
+                            + "|context deadline exceeded|timed out after waiting");
     private static final int CLIENT_ERRORS = 400;
     private static final int SERVER_ERRORS = 500;
     private static final int TOO_MANY = 429;
@@ -32,6 +38,11 @@ final class PullErrors {
     /** Whether another login might help. */
     static boolean isDenied(Exception failure) {
         return DENIED.matcher(words(failure).toLowerCase(Locale.ROOT)).find();
+    }
+
+    /** Whether the registry gave no answer at all. */
+    static boolean isUnreachable(Exception failure) {
+        return UNREACHABLE.matcher(words(failure).toLowerCase(Locale.ROOT)).find();
     }
 
     static boolean mayPass(Exception failure) {
