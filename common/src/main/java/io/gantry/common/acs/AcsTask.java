@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param overrides ignored by agents; the server merges overrides itself
  * @param leaseMillis Gantry's extension, which other agents ignore: the worker ends the task once
  *     its lease has not been renewed for so long; null if the task has none
+ * @param ephemeralStorageMib Gantry's extension: the limit of a Fargate task's writable layers and
+ *     scratch volumes together; null for none
  */
 public record AcsTask(
         String arn,
@@ -44,7 +46,11 @@ public record AcsTask(
         List<AcsNetworkInterface> elasticNetworkInterfaces,
         List<Association> associations,
         List<Attachment> attachments,
-        @Nullable Long leaseMillis) {
+        @Nullable Long leaseMillis,
+        @Nullable Integer ephemeralStorageMib) {
+
+    /** Starts the reason of a task that a worker stopped for the disk space that it used. */
+    public static final String STORAGE_ERROR = "EphemeralStorageError: ";
 
     /** Why a worker ended a task whose lease it could not renew. */
     public static final String LEASE_EXPIRED =
@@ -68,13 +74,15 @@ public record AcsTask(
         return new Builder(arn, STOPPED).build();
     }
 
+    public boolean onFargate() {
+        return "FARGATE".equals(launchType);
+    }
+
     /** The task's cluster. A Fargate task may belong to another cluster than its worker. */
     public String clusterOr(String clusterOfWorker) {
         int first = arn.indexOf('/');
         int last = arn.lastIndexOf('/');
-        return "FARGATE".equals(launchType) && first < last
-                ? arn.substring(first + 1, last)
-                : clusterOfWorker;
+        return onFargate() && first < last ? arn.substring(first + 1, last) : clusterOfWorker;
     }
 
     /** A task to run; add what it has. */
@@ -140,7 +148,8 @@ public record AcsTask(
                 elasticNetworkInterfaces,
                 associations,
                 attachments,
-                otherLeaseMillis);
+                otherLeaseMillis,
+                ephemeralStorageMib);
     }
 
     /** What may be kept on a disk: of the credentials only their ids and roles. */
@@ -262,6 +271,7 @@ public record AcsTask(
         private List<Association> associations = List.of();
         private @Nullable String zone;
         private @Nullable Long leaseMillis;
+        private @Nullable Integer ephemeralStorageMib;
 
         private Builder(String arn, String desiredStatus) {
             this.arn = arn;
@@ -355,6 +365,11 @@ public record AcsTask(
             return this;
         }
 
+        public Builder ephemeralStorageMib(@Nullable Integer value) {
+            ephemeralStorageMib = value;
+            return this;
+        }
+
         public AcsTask build() {
             return new AcsTask(
                     arn,
@@ -384,7 +399,8 @@ public record AcsTask(
                     elasticNetworkInterfaces,
                     associations,
                     List.of(),
-                    leaseMillis);
+                    leaseMillis,
+                    ephemeralStorageMib);
         }
     }
 }

@@ -9,16 +9,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path the names that lead to it from the file system's root
  * @param creation for the directories of the path that do not exist; null if they must
+ * @param user who performs every operation; null for the calling process
  */
 public record FileSystemMount(
         FileSystemKey fileSystem,
         List<String> path,
         @Nullable Creation creation,
-        boolean readOnly) {
+        boolean readOnly,
+        @Nullable PosixUser user) {
     private static final int MAX_PATH_LENGTH = 4_096;
 
     /** The owner and mode of a new directory. */
     public record Creation(long uid, long gid, int mode) {}
+
+    /** The identity that an access point enforces. */
+    public record PosixUser(long uid, long gid, List<Long> secondaryGids) {
+        public PosixUser {
+            secondaryGids = List.copyOf(secondaryGids);
+        }
+    }
 
     public FileSystemMount {
         path = List.copyOf(path);

@@ -39,7 +39,7 @@ final class FileSystemMountTest {
         var key = new FileSystemKey("1", "r", "fs-1");
         for (String name : List.of("..", ".", "", "a/b", "a\0")) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> new FileSystemMount(key, List.of(name), null, false));
+                    .isThrownBy(() -> new FileSystemMount(key, List.of(name), null, false, null));
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> new FileSystemKey("1", "r", name));
         }

@@ -7,6 +7,8 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
+import com.github.dockerjava.api.model.HostConfig;
+import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.api.model.RuntimeInfo;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -46,6 +49,8 @@ final class ContainerMaker {
     private final TaskCgroups cgroups;
     private final EngineKind kind;
     private final DockerFirelens firelens;
+    private final FargatePlan fargate;
+    private final boolean selinux;
     private final HostPorts hostPorts = HostPorts.ephemeral();
     private final List<ReentrantLock> taskLocks =
             Stream.generate(ReentrantLock::new).limit(LOCK_STRIPES).toList();
@@ -60,7 +65,10 @@ final class ContainerMaker {
             PauseContainers pauses,
             TaskCgroups cgroups,
             EngineKind kind,
-            DockerFirelens firelens) {
+            DockerFirelens firelens,
+            Info engine) {
+        fargate = new FargatePlan(new OpenFilesLimit(pauses), engine);
+        selinux = SelinuxLabels.areUsedBy(engine);
         this.firelens = firelens;
         this.kind = kind;
         efs = new EfsMounts(settings.efs(), settings.agentId());
@@ -91,6 +99,13 @@ final class ContainerMaker {
         CreateContainerCmd command = planner.plan(client, task, container, ports, frame);
         MountPlan.addEbsVolumes(container, settings.volumes().mount(task.arn()), command);
         firelens.configure(task, container, command);
+        HostConfig host = Objects.requireNonNull(command.getHostConfig());
+        if (task.onFargate()) {
+            fargate.apply(task, host);
+        }
+        if (selinux) {
+            SelinuxLabels.relabelMounts(host);
+        }
         String pauseId = frame.pauseId();
         if (kind != EngineKind.PODMAN || vpc == null || pauseId == null) {
             return create(order, command);

@@ -113,6 +113,11 @@ final class DockerConfigMerge {
         return config.path("NetworkDisabled").asBoolean();
     }
 
+    static LogConfig rotatedFiles() {
+        return new LogConfig(
+                LogConfig.LoggingType.JSON_FILE, Map.of("max-size", "128m", "max-file", "2"));
+    }
+
     void mergeInto(HostConfig host) {
         try {
             JSON.readerForUpdating(host).readValue(JSON.writeValueAsString(hostConfig));
@@ -123,10 +128,7 @@ final class DockerConfigMerge {
         String driver = hostConfig.path("LogConfig").path("Type").asText();
         if (AwsLogsOptions.DRIVER.equals(driver) || FirelensOptions.DRIVER.equals(driver)) {
             // The worker ships these files; the engine's own awslogs driver would call AWS.
-            host.withLogConfig(
-                    new LogConfig(
-                            LogConfig.LoggingType.JSON_FILE,
-                            Map.of("max-size", "128m", "max-file", "2")));
+            host.withLogConfig(rotatedFiles());
         }
         if (networkDisabled()) {
             host.withNetworkMode("none");

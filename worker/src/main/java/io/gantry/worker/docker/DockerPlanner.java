@@ -57,7 +57,7 @@ final class DockerPlanner {
         ResourcePlan.apply(task, container, frame.cgroupParent(), host);
         merge.mergeInto(host);
         MountPlan.addEfs(task, container, frame.efsSources(), host);
-        if (settings.fargateRuntime() != null && "FARGATE".equals(task.launchType())) {
+        if (settings.fargateRuntime() != null && task.onFargate()) {
             host.withRuntime(settings.fargateRuntime());
         }
         String networkMode = host.getNetworkMode();

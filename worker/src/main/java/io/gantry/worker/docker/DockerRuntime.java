@@ -97,7 +97,8 @@ public final class DockerRuntime implements ContainerRuntime {
                         pauses,
                         cgroups,
                         kind,
-                        firelens);
+                        firelens,
+                        info);
         var kernel = new KernelUsage(Path.of("/proc"), Path.of("/sys/fs/cgroup"));
         ImageMemory memory = new ImageMemory(settings.images().memory());
         var pulls = new DockerImages(client, settings.pullBehavior(), settings.images(), memory);

@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class FileCgroups implements CgroupTree {
     private static final String TASKS = "ecs";
-    private static final String CONTROLLERS = "+cpu +memory";
+    private static final String CONTROLLERS = "+cpu +memory +pids";
 
     private final Path root;
     private final boolean unified;
@@ -60,6 +60,9 @@ final class FileCgroups implements CgroupTree {
         write(cgroup, "cpu.max", (quota < 0 ? "max" : quota) + " " + TaskLimits.PERIOD_MICROS);
         write(cgroup, "cpu.weight", limits.weight());
         write(cgroup, "memory.max", limits.memoryBytes() > 0 ? limits.memoryBytes() : "max");
+        if (limits.processes() > 0) {
+            write(cgroup, "pids.max", limits.processes());
+        }
     }
 
     private void makeOfController(String taskId, TaskLimits limits) throws IOException {
@@ -77,6 +80,11 @@ final class FileCgroups implements CgroupTree {
                 memory,
                 "memory.limit_in_bytes",
                 limits.memoryBytes() > 0 ? limits.memoryBytes() : -1);
+        if (limits.processes() > 0) {
+            Path pids =
+                    Files.createDirectories(root.resolve("pids").resolve(TASKS).resolve(taskId));
+            write(pids, "pids.max", limits.processes());
+        }
     }
 
     private static void write(Path cgroup, String file, Object value) throws IOException {

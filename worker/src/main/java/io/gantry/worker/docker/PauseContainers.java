@@ -10,6 +10,7 @@ import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.LogConfig;
+import com.github.dockerjava.api.model.Ulimit;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.TaskNetworks;
@@ -162,6 +163,39 @@ final class PauseContainers {
                 .filter(size -> size > 0)
                 .max(Long::compare)
                 .orElse(null);
+    }
+
+    /** Whether the engine can start a container with this limit. */
+    boolean startsWith(Ulimit limit) {
+        PauseImage.provide(client);
+        String id =
+                client.createContainerCmd(PauseImage.NAME)
+                        .withEntrypoint(PauseImage.PROGRAM)
+                        .withStopTimeout(0)
+                        .withHostConfig(
+                                HostConfig.newHostConfig()
+                                        .withNetworkMode("none")
+                                        .withUlimits(List.of(limit)))
+                        // With these, the next worker removes it if this one is killed.
+                        .withLabels(
+                                Map.of(
+                                        DockerLabels.AGENT,
+                                        settings.agentId(),
+                                        DockerLabels.CONTAINER_NAME,
+                                        NAME))
+                        .exec()
+                        .getId();
+        try {
+            client.startContainerCmd(id).exec();
+            return true;
+        } catch (DockerException failure) {
+            if (!DockerErrors.message(failure).contains("rlimit")) {
+                throw failure;
+            }
+            return false;
+        } finally {
+            client.removeContainerCmd(id).withForce(true).exec();
+        }
     }
 
     /** Ends those of a task. */

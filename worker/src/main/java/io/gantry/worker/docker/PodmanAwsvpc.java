@@ -3,9 +3,9 @@ package io.gantry.worker.docker;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.AccessMode;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.HostConfig;
-import com.github.dockerjava.api.model.Volume;
 import io.gantry.worker.runtime.TaskNetworks.Addresses;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +27,9 @@ final class PodmanAwsvpc {
         if (vpc.enforced() && host != null) {
             List<Bind> binds = new ArrayList<>(List.of(host.getBinds()));
             if (binds.stream().noneMatch(bind -> bind.getVolume().getPath().equals("/etc/hosts"))) {
-                binds.add(new Bind(pause.getHostsPath(), new Volume("/etc/hosts")));
+                binds.add(
+                        SelinuxLabels.sharedBind(
+                                pause.getHostsPath(), "/etc/hosts", AccessMode.rw));
             }
             host.withBinds(binds);
         }

@@ -89,6 +89,9 @@ final class SystemdCgroups implements CgroupTree {
                     "t",
                     Long.toString(limits.memoryBytes()));
         }
+        if (limits.processes() > 0) {
+            add(properties, "TasksMax", "t", Long.toString(limits.processes()));
+        }
         start(slice, properties);
     }
 

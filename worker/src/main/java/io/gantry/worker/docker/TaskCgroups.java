@@ -20,9 +20,11 @@ final class TaskCgroups {
     private static final long REMOVE_PAUSE_MILLIS = 100;
 
     private final @Nullable CgroupTree tree;
+    private final boolean unified;
 
-    private TaskCgroups(@Nullable CgroupTree tree) {
+    TaskCgroups(@Nullable CgroupTree tree, boolean unified) {
         this.tree = tree;
+        this.unified = unified;
     }
 
     /** Finds out, once, whether such cgroups can be made for this engine. */
@@ -37,16 +39,16 @@ final class TaskCgroups {
                 throw new IOException("the engine is on another machine");
             }
             String probe = "gantryprobe" + ProcessHandle.current().pid();
-            tree.make(probe, new TaskLimits(1, TaskLimits.PERIOD_MICROS, 1L << 30));
+            tree.make(probe, new TaskLimits(1, TaskLimits.PERIOD_MICROS, 1L << 30, 1));
             tree.remove(probe);
-            return new TaskCgroups(tree);
+            return new TaskCgroups(tree, unified);
         } catch (IOException impossible) {
             log.atWarn()
                     .addKeyValue("error", impossible.toString())
                     .log(
                             "cgroups of tasks cannot be made: CPU and memory of a whole task are not"
                                     + " enforced, those of its containers are");
-            return new TaskCgroups(null);
+            return new TaskCgroups(null, unified);
         }
     }
 
@@ -55,15 +57,16 @@ final class TaskCgroups {
     }
 
     /**
-     * The parent for the cgroups of the task's containers; null if these limits do not work. A task
-     * without limits gets none of its own, which would cost every start a little: its containers
-     * together weigh as much as it would.
+     * The parent for the cgroups of the task's containers; null if these limits do not work. In
+     * cgroup v1 a task without limits gets none of its own, which would cost every start a little:
+     * its containers together weigh as much as it would. In v2 they would not, because the formula
+     * that converts their shares to weights depends on the runtime's version.
      */
     @Nullable String provide(AcsTask task) throws IOException {
         if (tree == null) {
             return null;
         }
-        if (task.cpu() == null && task.memory() == null) {
+        if (!unified && task.cpu() == null && task.memory() == null) {
             return tree.common();
         }
         String id = id(task.arn());

@@ -8,8 +8,9 @@ import io.gantry.common.acs.AcsTask;
  * @param vcpus processors at most, 0 for no limit
  * @param shares weight against other tasks, in the scale of cgroup version 1
  * @param memoryBytes 0 for no limit
+ * @param processes processes and threads; 0 for no limit
  */
-record TaskLimits(double vcpus, long shares, long memoryBytes) {
+record TaskLimits(double vcpus, long shares, long memoryBytes, long processes) {
     static final long PERIOD_MICROS = 100_000;
     private static final long LOWEST_QUOTA_MICROS = 1_000;
     private static final int SHARES_OF_CPU = 1024;
@@ -30,7 +31,8 @@ record TaskLimits(double vcpus, long shares, long memoryBytes) {
         return new TaskLimits(
                 vcpus,
                 Math.clamp(shares, LOWEST_SHARES, MOST_SHARES),
-                memory == null ? 0 : (long) memory << 20);
+                memory == null ? 0 : (long) memory << 20,
+                task.onFargate() ? ProcessLimit.of(memory) : 0);
     }
 
     /** Processor time per {@link #PERIOD_MICROS}; -1 for no limit. */
@@ -38,7 +40,7 @@ record TaskLimits(double vcpus, long shares, long memoryBytes) {
         return vcpus > 0 ? Math.max(LOWEST_QUOTA_MICROS, Math.round(vcpus * PERIOD_MICROS)) : -1;
     }
 
-    /** The weight in the scale of cgroup version 2, converted as container runtimes do. */
+    /** The weight in the scale of cgroup version 2, which only weighs tasks against each other. */
     long weight() {
         return 1 + (shares - LOWEST_SHARES) * 9_999 / (MOST_SHARES - LOWEST_SHARES);
     }

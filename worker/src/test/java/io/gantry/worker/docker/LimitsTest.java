@@ -158,4 +158,36 @@ final class LimitsTest {
 
         assertThat(text.lines()).containsExactly("100", "200", "0", "3072", "7");
     }
+
+    @Test
+    void aFargateTaskHasBoundedProcessesLogsAndNoSwap() throws Exception {
+        AcsContainer container =
+                shell("web", "cat /sys/fs/cgroup/pids/pids.max; ulimit -Sn; ulimit -Hn").build();
+        AcsTask task = engine.task(container).launchType("FARGATE").limits(0.25, 512).build();
+        String id = engine.start(task, container).runtimeId();
+        engine.exited(container);
+
+        // A host may deny even root more than its hard limit.
+        Process host = new ProcessBuilder("sh", "-c", "ulimit -n 65535; ulimit -Hn").start();
+        String files = host.inputReader().readLine();
+        assertThat(engine.log(id).lines()).containsExactly("2048", files, files);
+        assertThat(Path.of("/sys/fs/cgroup/pids/ecs", engine.key(container).taskId(), "pids.max"))
+                .hasContent("2048");
+        assertThat(engine.inspect(id).getHostConfig().getLogConfig().getConfig())
+                .containsKey("max-size");
+        assertThat(engine.inspect(id).getHostConfig().getMemorySwap()).isIn(512 * MIB, -1L);
+    }
+
+    @Test
+    void theOpenFilesOfAFargateDefinitionWin() throws Exception {
+        AcsContainer container =
+                shell("web", "ulimit -Sn; ulimit -Hn")
+                        .dockerConfig(
+                                hostConfig(
+                                        "{\"Ulimits\":[{\"Name\":\"nofile\",\"Soft\":100,\"Hard\":200}]}"))
+                        .build();
+        AcsTask task = engine.task(container).launchType("FARGATE").limits(0.25, 512).build();
+
+        assertThat(engine.output(task, container).lines()).containsExactly("100", "200");
+    }
 }

@@ -234,6 +234,7 @@ final class SecurityTest {
                 List.of(),
                 List.of(gpu),
                 List.of(),
+                null,
                 null);
     }
 }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What is written for the kernel, and what systemd is asked for. */
 final class TaskCgroupsTest {
-    private static final TaskLimits LIMITS = new TaskLimits(0.25, 256, 64 << 20);
-    private static final TaskLimits NONE = new TaskLimits(0, 2, 0);
+    private static final TaskLimits LIMITS = new TaskLimits(0.25, 256, 64 << 20, 99);
+    private static final TaskLimits NONE = new TaskLimits(0, 2, 0, 0);
 
     @Test
     void limitsComeFromTheTaskOrItsContainers() {
@@ -24,12 +24,12 @@ final class TaskCgroupsTest {
         AcsContainer other = AcsContainer.of("b", "i").build();
         AcsTask.Builder task = AcsTask.run("x/y", "f", "1").containers(List.of(one, other));
 
-        assertThat(TaskLimits.of(task.build())).isEqualTo(new TaskLimits(0, 102, 0));
+        assertThat(TaskLimits.of(task.build())).isEqualTo(new TaskLimits(0, 102, 0, 0));
         assertThat(TaskLimits.of(task.limits(0.5, 1024).build()))
-                .isEqualTo(new TaskLimits(0.5, 512, 1 << 30));
-        assertThat(new TaskLimits(0.001, 2, 0).quotaMicros()).isEqualTo(1_000);
-        assertThat(new TaskLimits(1, 2, 0).weight()).isOne();
-        assertThat(new TaskLimits(1, 262_144, 0).weight()).isEqualTo(10_000);
+                .isEqualTo(new TaskLimits(0.5, 512, 1 << 30, 0));
+        assertThat(new TaskLimits(0.001, 2, 0, 0).quotaMicros()).isEqualTo(1_000);
+        assertThat(new TaskLimits(1, 2, 0, 0).weight()).isOne();
+        assertThat(new TaskLimits(1, 262_144, 0, 0).weight()).isEqualTo(10_000);
     }
 
     @Test
@@ -40,11 +40,12 @@ final class TaskCgroupsTest {
         tree.make("t2", NONE);
 
         assertThat(tree.parent("t1")).isEqualTo("/ecs/t1");
-        assertThat(root.resolve("cgroup.subtree_control")).hasContent("+cpu +memory");
-        assertThat(root.resolve("ecs/cgroup.subtree_control")).hasContent("+cpu +memory");
+        assertThat(root.resolve("cgroup.subtree_control")).hasContent("+cpu +memory +pids");
+        assertThat(root.resolve("ecs/cgroup.subtree_control")).hasContent("+cpu +memory +pids");
         assertThat(root.resolve("ecs/t1/cpu.max")).hasContent("25000 100000");
         assertThat(root.resolve("ecs/t1/cpu.weight")).hasContent("10");
         assertThat(root.resolve("ecs/t1/memory.max")).hasContent("67108864");
+        assertThat(root.resolve("ecs/t1/pids.max")).hasContent("99");
         assertThat(root.resolve("ecs/t2/cpu.max")).hasContent("max 100000");
         assertThat(root.resolve("ecs/t2/memory.max")).hasContent("max");
     }
@@ -100,10 +101,10 @@ final class TaskCgroupsTest {
                 .containsExactly(
                         "busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1"
                                 + " org.freedesktop.systemd1.Manager StartTransientUnit"
-                                + " ssa(sv)a(sa(sv)) ecstasks-a_b.slice replace 6"
+                                + " ssa(sv)a(sa(sv)) ecstasks-a_b.slice replace 7"
                                 + " Description s Limits of task a-b CPUAccounting b true"
                                 + " MemoryAccounting b true CPUWeight t 10"
-                                + " CPUQuotaPerSecUSec t 250000 MemoryMax t 67108864 0",
+                                + " CPUQuotaPerSecUSec t 250000 MemoryMax t 67108864 TasksMax t 99 0",
                         "systemctl stop ecstasks-a_b.slice");
     }
 
@@ -124,5 +125,22 @@ final class TaskCgroupsTest {
 
         assertThatThrownBy(() -> new SystemdCgroups(true, systemd).make("t", LIMITS))
                 .hasMessage("systemd did not make ecstasks-t.slice, busctl ended with 1");
+    }
+
+    @Test
+    void inVersion2NoContainerIsWeighedAgainstATask(@TempDir Path root) throws IOException {
+        AcsTask task = AcsTask.run("x/y", "f", "1").build();
+        assertThat(new TaskCgroups(new FileCgroups(root, true), true).provide(task))
+                .isEqualTo("/ecs/y");
+        assertThat(new TaskCgroups(new FileCgroups(root, false), false).provide(task))
+                .isEqualTo("/ecs");
+    }
+
+    @Test
+    void processesGrowWithMemoryUpToAQuarterOfTheHosts() {
+        assertThat(ProcessLimit.of(128, 32_768)).isEqualTo(1_024);
+        assertThat(ProcessLimit.of(512, 32_768)).isEqualTo(2_048);
+        assertThat(ProcessLimit.of(30_720, 32_768)).isEqualTo(8_192);
+        assertThat(ProcessLimit.of(30_720, 4_194_304)).isEqualTo(122_880);
     }
 }

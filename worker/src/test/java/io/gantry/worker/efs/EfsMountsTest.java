@@ -53,7 +53,8 @@ final class EfsMountsTest {
                         List.of(
                                 AcsVolume.efs(
                                         "data",
-                                        new FileSystemMount(KEY, List.of(path), creation, false))))
+                                        new FileSystemMount(
+                                                KEY, List.of(path), creation, false, null))))
                 .build();
     }
 

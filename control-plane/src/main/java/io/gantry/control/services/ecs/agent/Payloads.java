@@ -12,6 +12,7 @@ import io.gantry.common.model.EcrImage;
 import io.gantry.common.model.ImageReference;
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import io.gantry.control.services.ecs.core.state.Overridden;
@@ -28,17 +29,20 @@ import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.ContainerRestartPolicy;
 import software.amazon.awssdk.services.ecs.model.DockerVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.EnvironmentFile;
+import software.amazon.awssdk.services.ecs.model.EphemeralStorage;
 import software.amazon.awssdk.services.ecs.model.FirelensConfiguration;
 import software.amazon.awssdk.services.ecs.model.KeyValuePair;
 import software.amazon.awssdk.services.ecs.model.MountPoint;
 import software.amazon.awssdk.services.ecs.model.PortMapping;
 import software.amazon.awssdk.services.ecs.model.TaskDefinition;
+import software.amazon.awssdk.services.ecs.model.TaskOverride;
 import software.amazon.awssdk.services.ecs.model.Volume;
 import software.amazon.awssdk.services.ecs.model.VolumeFrom;
 
 /** What an agent is told of a task: its definition with the overrides merged in. */
 public final class Payloads {
     private static final double UNITS_PER_CPU = 1024;
+    private static final int DEFAULT_STORAGE_GIB = 20;
     private static final int RESTART_ATTEMPT_PERIOD_SECONDS = 300;
 
     private final InstallationIdentity realm;
@@ -54,11 +58,13 @@ public final class Payloads {
     private record Containers(
             TaskDefinition definition,
             Map<String, String> digests,
+            boolean fargate,
             List<AcsContainerBuilder> containers) {
 
         @SuppressWarnings("ReferenceEquality") // To compare what they say takes too long.
-        boolean areOf(TaskDefinition other, Map<String, String> otherDigests) {
-            return definition == other && digests.equals(otherDigests);
+        boolean areOf(
+                TaskDefinition other, Map<String, String> otherDigests, boolean otherFargate) {
+            return definition == other && fargate == otherFargate && digests.equals(otherDigests);
         }
     }
 
@@ -117,6 +123,7 @@ public final class Payloads {
                 .group(task.group())
                 .enableFaultInjection(definition.enableFaultInjection())
                 .leaseMillis(lease(task))
+                .ephemeralStorageMib(ephemeralStorageMib(task, definition))
                 .containers(containers(task, definition, digests))
                 .volumes(definition.volumes().stream().map(each -> volume(task, each)).toList())
                 .associations(gpus(task))
@@ -127,20 +134,41 @@ public final class Payloads {
 
     private List<AcsContainer> containers(
             Task task, TaskDefinition definition, Map<String, String> digests) {
+        boolean fargate = isFargate(task);
         Containers alike = latest;
-        if (alike == null || !alike.areOf(definition, digests)) {
+        if (alike == null || !alike.areOf(definition, digests, fargate)) {
             alike =
                     new Containers(
                             definition,
                             digests,
+                            fargate,
                             definition.containerDefinitions().stream()
-                                    .map(each -> container(each, definition, digests))
+                                    .map(each -> container(each, definition, digests, fargate))
                                     .toList());
             latest = alike;
         }
         return alike.containers().stream()
                 .map(each -> each.containerArn(containerArn(task, each.name())).build())
                 .toList();
+    }
+
+    private static boolean isFargate(Task task) {
+        return Capacity.FARGATE.equals(task.launchType());
+    }
+
+    private static @Nullable Integer ephemeralStorageMib(Task task, TaskDefinition definition) {
+        if (!isFargate(task)) {
+            return null;
+        }
+        TaskOverride overrides = task.overrides();
+        EphemeralStorage storage =
+                overrides == null || overrides.ephemeralStorage() == null
+                        ? definition.ephemeralStorage()
+                        : overrides.ephemeralStorage();
+        return (storage == null || storage.sizeInGiB() == null
+                        ? DEFAULT_STORAGE_GIB
+                        : storage.sizeInGiB())
+                << 10;
     }
 
     private static @Nullable String serviceName(Task task) {
@@ -200,14 +228,15 @@ public final class Payloads {
     private AcsContainerBuilder container(
             ContainerDefinition definition,
             TaskDefinition taskDefinition,
-            Map<String, String> digests) {
+            Map<String, String> digests,
+            boolean fargate) {
         var configuration = new DockerConfigs(definition, taskDefinition);
         return AcsContainer.of(definition.name(), image(definition, digests))
                 .essential(!Boolean.FALSE.equals(definition.essential()))
                 .limits(orZero(definition.cpu()), orZero(definition.memory()))
                 .command(definition.command())
                 .entryPoint(definition.entryPoint())
-                .environment(environment(definition))
+                .environment(environment(definition, fargate))
                 .secrets(SecretPayloads.of(definition, realm.region()))
                 .environmentFiles(
                         definition.environmentFiles().stream().map(Payloads::file).toList())
@@ -244,9 +273,10 @@ public final class Payloads {
     }
 
     /** The last of equal names wins. */
-    private static Map<String, String> environment(ContainerDefinition definition) {
+    private static Map<String, String> environment(
+            ContainerDefinition definition, boolean fargate) {
         var variables = new LinkedHashMap<String, String>();
-        variables.put("AWS_EXECUTION_ENV", "AWS_ECS_EC2");
+        variables.put("AWS_EXECUTION_ENV", fargate ? "AWS_ECS_FARGATE" : "AWS_ECS_EC2");
         for (KeyValuePair pair : definition.environment()) {
             variables.put(pair.name(), Objects.requireNonNullElse(pair.value(), ""));
         }

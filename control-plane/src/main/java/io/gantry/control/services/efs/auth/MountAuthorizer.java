@@ -23,6 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.efs.model.AccessPointDescription;
 import software.amazon.awssdk.services.efs.model.CreationInfo;
+import software.amazon.awssdk.services.efs.model.PosixUser;
 
 /**
  * Decides what a client may mount. It finds only the file systems of one account and region.
@@ -65,6 +66,7 @@ public record MountAuthorizer(View view, AccountRegion region) {
             throw new MountDeniedException(denial);
         }
         CreationInfo info = accessPoint == null ? null : accessPoint.rootDirectory().creationInfo();
+        PosixUser user = accessPoint == null ? null : accessPoint.posixUser();
         return new FileSystemMount(
                 new FileSystemKey(region.account(), region.region(), fileSystem.id()),
                 accessPoint == null
@@ -76,7 +78,11 @@ public record MountAuthorizer(View view, AccountRegion region) {
                                 info.ownerUid(),
                                 info.ownerGid(),
                                 Integer.parseInt(info.permissions().strip(), 8)),
-                denial("ClientWrite", fileSystem, accessPoint, request) != null);
+                denial("ClientWrite", fileSystem, accessPoint, request) != null,
+                user == null
+                        ? null
+                        : new FileSystemMount.PosixUser(
+                                user.uid(), user.gid(), user.secondaryGids()));
     }
 
     private <M> Resource<M> get(ResourceType<M> type, String idOrArn) throws MountDeniedException {

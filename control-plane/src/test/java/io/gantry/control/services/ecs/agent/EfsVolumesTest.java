@@ -153,11 +153,12 @@ final class EfsVolumesTest implements Outbound {
         connect("gantry.capability.efs");
 
         assertThat(mount(e -> e.rootDirectory("a//b/")))
-                .isEqualTo(new FileSystemMount(key, List.of("a", "b"), null, false));
+                .isEqualTo(new FileSystemMount(key, List.of("a", "b"), null, false, null));
         String accessPoint =
                 efs.createAccessPoint(
                                 r ->
                                         r.fileSystemId(id)
+                                                .posixUser(u -> u.uid(1L).gid(2L).secondaryGids(3L))
                                                 .rootDirectory(
                                                         d ->
                                                                 d.path("/app")
@@ -176,7 +177,8 @@ final class EfsVolumesTest implements Outbound {
                                 key,
                                 List.of("app"),
                                 new FileSystemMount.Creation(7, 8, 0750),
-                                false));
+                                false,
+                                new FileSystemMount.PosixUser(1, 2, List.of(3L))));
         assertThatThrownBy(() -> run(e -> e.rootDirectory("/a/../..")))
                 .hasMessageContaining("'rootDirectory' must not contain '..'");
         assertThatThrownBy(

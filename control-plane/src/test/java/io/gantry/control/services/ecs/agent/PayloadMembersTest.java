@@ -43,6 +43,11 @@ class PayloadMembersTest {
                             new InstallationIdentity.AccessKey("A", "S")));
 
     private AcsTask told(TaskDefinition definition, @Nullable TaskOverride overrides) {
+        return told(definition, overrides, "EC2");
+    }
+
+    private AcsTask told(
+            TaskDefinition definition, @Nullable TaskOverride overrides, String launchType) {
         var size = new Footprint(new Resources(1, 1), List.of(), List.of());
         Reply registered =
                 world.log
@@ -64,7 +69,7 @@ class PayloadMembersTest {
                         null,
                         "",
                         false,
-                        new Launch("g", null, "EC2", overrides, false, List.of(), false, size),
+                        new Launch("g", null, launchType, overrides, false, List.of(), false, size),
                         List.of(start)));
         Task task = Objects.requireNonNull(world.log.ecs().tasks().get(start.task()));
         return payloads.run(task, row, Map.of());
@@ -407,5 +412,22 @@ class PayloadMembersTest {
                         .containers()
                         .getFirst();
         assertThat(container.command()).containsExactly("a");
+    }
+
+    @Test
+    void aFargateTaskHasItsExecutionEnvironmentAndStorage() {
+        TaskDefinition plain =
+                TaskDefinition.builder().containerDefinitions(container().build()).build();
+        TaskDefinition large = plain.toBuilder().ephemeralStorage(e -> e.sizeInGiB(30)).build();
+        TaskOverride larger =
+                TaskOverride.builder().ephemeralStorage(e -> e.sizeInGiB(200)).build();
+
+        AcsTask task = told(plain, null, "FARGATE");
+        assertThat(task.containers().getFirst().environment())
+                .containsEntry("AWS_EXECUTION_ENV", "AWS_ECS_FARGATE");
+        assertThat(task.ephemeralStorageMib()).isEqualTo(20_480);
+        assertThat(told(large, null, "FARGATE").ephemeralStorageMib()).isEqualTo(30_720);
+        assertThat(told(large, larger, "FARGATE").ephemeralStorageMib()).isEqualTo(204_800);
+        assertThat(told(large, null, "EC2").ephemeralStorageMib()).isNull();
     }
 }
