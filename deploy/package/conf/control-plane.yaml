@@ -126,6 +126,10 @@ data-dir: /var/lib/gantry/control-plane
 # enforces it. The same on all nodes.
 #required-guarantees: [volume-encryption, ephemeral-storage, traffic-encryption]
 
+# Whether workers encrypt the traffic of awsvpc tasks with WireGuard. gantry init sets it. A node that
+# does not set it keeps the installation's choice; those that do must agree.
+#traffic-encryption: true
+
 # Addresses of life-cycle hooks of deployments that name a function: its name=where it is asked.
 # The same on all nodes.
 #functions:

@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param records what this node remembers of the past
  * @param dnsDomain the domain of the names of new load balancers; null if they get none
  * @param requiredGuarantees as in {@link Policy}; the same on all nodes, as the leader's count
+ * @param trafficEncryption as in {@link Policy}
  */
 public record ControlPlaneConfig(
         String node,
@@ -74,7 +75,8 @@ public record ControlPlaneConfig(
         MachinesConfig machines,
         TlsConfig tls,
         RaftConfig.Timing raftTiming,
-        List<HostGuarantee> requiredGuarantees) {
+        List<HostGuarantee> requiredGuarantees,
+        @Nullable Boolean trafficEncryption) {
     private static final Duration SHORTEST_RETENTION = Duration.ofHours(1);
     private static final Duration LONGEST_RETENTION = Duration.ofDays(30);
     private static final int DEFAULT_BASE_PORT = 8700;
@@ -289,6 +291,7 @@ public record ControlPlaneConfig(
         if (!account.matches("\\d{12}")) {
             settings.refuse("ACCOUNT", "expected 12 digits, not '" + account + "'");
         }
+        List<HostGuarantee> required = settings.list("REQUIRED_GUARANTEES", HostGuarantee::parse);
         return new ControlPlaneConfig(
                 node,
                 peers,
@@ -319,7 +322,19 @@ public record ControlPlaneConfig(
                 MachinesConfig.from(settings),
                 TlsConfig.from(settings),
                 ElectionConfig.from(settings),
-                settings.list("REQUIRED_GUARANTEES", HostGuarantee::parse));
+                required,
+                trafficEncryption(settings, required));
+    }
+
+    /** Requiring the guarantee turns encryption on. */
+    private static @Nullable Boolean trafficEncryption(
+            Settings settings, List<HostGuarantee> required) {
+        boolean isRequired = required.contains(HostGuarantee.TRAFFIC_ENCRYPTION);
+        boolean enabled = settings.flag("TRAFFIC_ENCRYPTION", isRequired);
+        if (isRequired && !enabled) {
+            settings.refuse("TRAFFIC_ENCRYPTION", "is off, but required-guarantees lists it");
+        }
+        return (isRequired || settings.raw("TRAFFIC_ENCRYPTION") != null) ? enabled : null;
     }
 
     /** {@code NAME=URL} each. */
@@ -380,7 +395,8 @@ public record ControlPlaneConfig(
                 losses.onReturn() == OnReturn.KEEP_RETURNED,
                 limits.quotas(),
                 losses.fencing() == Fencing.AUTO,
-                requiredGuarantees);
+                requiredGuarantees,
+                trafficEncryption);
     }
 
     /** This node among the peers. */

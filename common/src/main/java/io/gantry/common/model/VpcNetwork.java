@@ -1,6 +1,7 @@
 package io.gantry.common.model;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param interfaces those of all tasks in the VPC, on any worker
  * @param groups the security groups of those interfaces
  * @param balancers the load balancers that tasks do not reach through the host
+ * @param encryption null if the installation has never encrypted traffic
  */
 public record VpcNetwork(
         String id,
@@ -19,7 +21,8 @@ public record VpcNetwork(
         List<String> cidrs,
         List<Interface> interfaces,
         List<Group> groups,
-        List<Balancer> balancers) {
+        List<Balancer> balancers,
+        @Nullable Encryption encryption) {
     /** An older control plane sends no balancers. */
     public VpcNetwork {
         balancers = Objects.requireNonNullElse(balancers, List.of());
@@ -31,12 +34,34 @@ public record VpcNetwork(
             List<String> cidrs,
             List<Interface> interfaces,
             List<Group> groups) {
-        this(id, vni, cidrs, interfaces, groups, List.of());
+        this(id, vni, cidrs, interfaces, groups, List.of(), null);
+    }
+
+    public VpcNetwork(
+            String id,
+            int vni,
+            List<String> cidrs,
+            List<Interface> interfaces,
+            List<Group> groups,
+            List<Balancer> balancers) {
+        this(id, vni, cidrs, interfaces, groups, balancers, null);
     }
 
     public VpcNetwork withBalancers(List<Balancer> changed) {
-        return new VpcNetwork(id, vni, cidrs, interfaces, groups, changed);
+        return new VpcNetwork(id, vni, cidrs, interfaces, groups, changed, encryption);
     }
+
+    public VpcNetwork withEncryption(List<Interface> changed, Encryption added) {
+        return new VpcNetwork(id, vni, cidrs, changed, groups, balancers, added);
+    }
+
+    /**
+     * How workers protect the traffic between them.
+     *
+     * @param enabled false also while workers return to plain traffic, for which they need the keys
+     * @param keys by interface id, the {@link #KEY_ATTRIBUTE} of its worker, if that has one
+     */
+    public record Encryption(boolean enabled, Map<String, String> keys) {}
 
     /**
      * Where connections to the address of a load balancer go.
@@ -48,6 +73,9 @@ public record VpcNetwork(
 
     /** The attribute with a worker's VXLAN endpoint, {@code address:port}. */
     public static final String TUNNEL_ATTRIBUTE = "gantry.network.tunnel";
+
+    /** The attribute with a worker's public WireGuard key, in hexadecimal. */
+    public static final String KEY_ATTRIBUTE = "gantry.network.wireguard-key";
 
     /** The attribute with the address of a worker that has no tunnel. */
     public static final String ADDRESS_ATTRIBUTE = "gantry.network.address";

@@ -120,7 +120,8 @@ final class ControlNode implements AutoCloseable {
                         MachinesConfig.NONE,
                         TlsConfig.DEFAULT,
                         RaftConfig.Timing.DEFAULT,
-                        List.of());
+                        List.of(),
+                        null);
         return new ControlNode(url, ControlPlane.start(config));
     }
 

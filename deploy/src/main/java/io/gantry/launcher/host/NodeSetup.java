@@ -43,6 +43,7 @@ record NodeSetup(HostFiles files, HostService service, HttpClient http) {
         settings.put("node-id", self.name());
         if (members.isEmpty()) {
             settings.put("peers", List.of(self.name() + '=' + self.address()));
+            settings.put("traffic-encryption", true);
         } else {
             settings.put("address", self.address());
             settings.put("join", members);

@@ -33,6 +33,8 @@ public final class DataPlane {
     private final NetworkNames names;
     private final HostFilter filter;
     private final AddressConflicts conflicts;
+    private final TrafficEncryption encryption;
+    private final @Nullable PeerKey key;
     private final Map<String, Router> routers = new HashMap<>();
     private final Map<String, LocalVpc> applied = new HashMap<>();
     private final Map<String, WiredNode> wired = new HashMap<>();
@@ -47,7 +49,12 @@ public final class DataPlane {
     private Set<Integer> resolving = Set.of();
     private boolean routesPublicAddresses = true;
 
-    DataPlane(Shell host, Tunnel tunnel, int mtu, @Nullable String loopbackBalancers) {
+    DataPlane(
+            Shell host,
+            Tunnel tunnel,
+            int mtu,
+            @Nullable String loopbackBalancers,
+            @Nullable WireGuardIdentity identity) {
         this.loopbackBalancers = loopbackBalancers;
         this.host = host;
         this.tunnel = tunnel;
@@ -55,11 +62,18 @@ public final class DataPlane {
         names = new NetworkNames(tunnel.port());
         filter = new HostFilter(host, names);
         conflicts = new AddressConflicts(host);
+        key = identity == null ? null : identity.publicKey();
+        encryption =
+                new TrafficEncryption(
+                        new WireGuardDevice(host, names.wireGuardNamespace()),
+                        tunnel,
+                        identity,
+                        mtu);
     }
 
     /** Removes everything that the worker with this tunnel port has created on this machine. */
     public static void remove(int tunnelPort) throws IOException {
-        var plane = new DataPlane(Shell.HOST, new Tunnel("127.0.0.1", tunnelPort), 0, null);
+        var plane = new DataPlane(Shell.HOST, new Tunnel("127.0.0.1", tunnelPort), 0, null, null);
         plane.reconcile(List.of(), new HostRules.Services(0, null));
         if (Shell.find("nft") != null) {
             Shell.HOST.succeeds(BalancerFronts.nftables(plane.names, List.of()), "nft", "-f", "-");
@@ -84,7 +98,17 @@ public final class DataPlane {
                 errors.put(vpc.id(), String.valueOf(failure.getMessage()));
             }
         }
+        Map<String, EncryptionStage> stages =
+                encryption.plan(
+                        vpcs.stream().map(vpc -> new LocalVpc(vpc, tunnel)).toList(),
+                        () -> plainInterfaces(opened.values()));
+        opened.replaceAll((_, view) -> new LocalVpc(view.vpc(), tunnel, stages));
         views = opened;
+        try {
+            encryption.apply();
+        } catch (IOException failure) {
+            errors.put("wireguard", String.valueOf(failure.getMessage()));
+        }
         // The host comes first, as a router sends it the metadata requests. Its failure must not
         // keep security groups from being applied.
         try {
@@ -100,7 +124,41 @@ public final class DataPlane {
                 }
             }
         }
+        if (views.size() == vpcs.size() && applied.size() == vpcs.size()) {
+            finishEncryption();
+        }
         return errors;
+    }
+
+    private Set<String> plainInterfaces(Collection<LocalVpc> opened) throws IOException {
+        Set<String> ids = new HashSet<>();
+        for (LocalVpc view : opened) {
+            ids.addAll(
+                    Objects.requireNonNull(routers.get(names.router(view.vpc())))
+                            .plainInterfaces(view));
+        }
+        return ids;
+    }
+
+    /** Takes the steps that have to wait until every router follows the planned stages. */
+    private void finishEncryption() throws IOException {
+        encryption.announce();
+        if (encryption.isObsolete()) {
+            for (Router router : routers.values()) {
+                router.removeEncryptedTunnel();
+            }
+            encryption.remove();
+        }
+    }
+
+    /**
+     * Lets the next reconciliation move peers towards their goal; call it every few seconds.
+     *
+     * @return what keeps traffic from being encrypted
+     */
+    List<String> pollEncryption() throws IOException {
+        encryption.poll();
+        return encryption.findings();
     }
 
     private Router open(LocalVpc view) throws IOException {
@@ -138,7 +196,7 @@ public final class DataPlane {
         Router router = Objects.requireNonNull(routers.get(name));
         if (!view.equals(applied.get(name))) {
             applied.remove(name);
-            router.reconcile(view);
+            router.reconcile(view, key);
             Set<String> addresses =
                     routesPublicAddresses
                             ? view.publicAddresses().keySet()
@@ -196,7 +254,7 @@ public final class DataPlane {
     }
 
     private void removeStale(List<VpcNetwork> vpcs) throws IOException {
-        Set<String> desired = new HashSet<>();
+        Set<String> desired = new HashSet<>(Set.of(names.wireGuardNamespace()));
         for (VpcNetwork vpc : vpcs) {
             desired.add(names.router(vpc));
             new LocalVpc(vpc, tunnel).local().forEach(eni -> desired.add(names.taskNamespace(eni)));

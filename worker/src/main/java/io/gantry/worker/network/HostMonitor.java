@@ -47,6 +47,7 @@ final class HostMonitor {
         List<String> found = new ArrayList<>();
         try {
             plane.repair();
+            found.addAll(plane.pollEncryption());
             plane.addressConflicts()
                     .forEach(
                             (address, mac) ->

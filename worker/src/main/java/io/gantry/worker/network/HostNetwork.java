@@ -17,7 +17,7 @@ public final class HostNetwork {
     public static final String EMULATION_LIMITS =
             "security groups and route tables are not enforced, and private addresses are not reachable";
 
-    private static final int VXLAN_OVERHEAD_BYTES = 50;
+    static final int VXLAN_OVERHEAD_BYTES = 50;
     private static final int MAX_UNDERLAY_MTU = 1_500;
     private static final Pattern NAME_SERVER =
             Pattern.compile("(?m)^[ \\t]*nameserver[ \\t]+([0-9]+(\\.[0-9]+){3})(?![0-9:.])");

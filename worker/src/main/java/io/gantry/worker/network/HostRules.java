@@ -67,7 +67,11 @@ final class HostRules {
 
     /** The addresses from which the tunnel port accepts packets. */
     private static List<String> senders(Collection<LocalVpc> views) {
-        return peers(views).stream().map(Tunnel::address).distinct().toList();
+        return views.stream()
+                .flatMap(view -> view.plainPeers().stream())
+                .map(Tunnel::address)
+                .distinct()
+                .toList();
     }
 
     private static void uplink(

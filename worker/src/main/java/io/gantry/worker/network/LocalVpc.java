@@ -5,9 +5,51 @@ import io.gantry.common.model.VpcNetwork.Interface;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** A VPC as the worker with the endpoint {@code tunnel} sees it. */
-record LocalVpc(VpcNetwork vpc, Tunnel tunnel) {
+/**
+ * A VPC as the worker with the endpoint {@code tunnel} sees it.
+ *
+ * @param stages by the key of each peer that is not {@code PLAIN}
+ */
+record LocalVpc(VpcNetwork vpc, Tunnel tunnel, Map<String, EncryptionStage> stages) {
+    LocalVpc(VpcNetwork vpc, Tunnel tunnel) {
+        this(vpc, tunnel, Map.of());
+    }
+
+    boolean encrypts() {
+        return vpc.encryption() != null && vpc.encryption().enabled();
+    }
+
+    /** The key of an interface's worker; null also if its traffic stays on this machine. */
+    @Nullable String key(Interface eni) {
+        return vpc.encryption() == null
+                        || eni.tunnel().startsWith("127.")
+                        || eni.tunnel().startsWith(tunnel.address() + ':')
+                ? null
+                : vpc.encryption().keys().get(eni.id());
+    }
+
+    EncryptionStage stage(Interface eni) {
+        String key = key(eni);
+        return key == null
+                ? EncryptionStage.PLAIN
+                : stages.getOrDefault(key, EncryptionStage.PLAIN);
+    }
+
+    boolean usesWireGuard() {
+        return remote().stream().anyMatch(eni -> stage(eni) != EncryptionStage.PLAIN);
+    }
+
+    /** The peers from which plain packets are accepted. */
+    List<Tunnel> plainPeers() {
+        return remote().stream()
+                .filter(eni -> stage(eni) != EncryptionStage.ENCRYPTED)
+                .map(Interface::tunnel)
+                .distinct()
+                .map(Tunnel::parse)
+                .toList();
+    }
 
     List<Interface> local() {
         String own = tunnel.toString();

@@ -22,6 +22,10 @@ record NetworkNames(int port) {
         return routerPrefix() + vpc.vni();
     }
 
+    String wireGuardNamespace() {
+        return namespacePrefix() + "wg";
+    }
+
     /** For balancer nodes and the process engine, which have no pause container. */
     String taskNamespace(VpcNetwork.Interface eni) {
         return taskNamespace(eni.id());

@@ -4,12 +4,14 @@ import io.gantry.common.model.VpcNetwork.Interface;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the batches of {@code ip} and {@code bridge} for routers and tasks. */
 final class RouteCommands {
     static final String TUNNEL_DEVICE = "vx0";
+    static final String ENCRYPTED_DEVICE = "vx1";
     private static final String GATEWAY_MAC = "02:67:00:00:00:01";
 
     /**
@@ -20,6 +22,10 @@ final class RouteCommands {
         static Route to(Interface eni, String device) {
             long metric = 1 + (NetworkNames.hash(eni.id() + ' ' + eni.tunnel()) & 0x3fff_ffff);
             return new Route(Cidr.address(eni.privateIp()), device, metric);
+        }
+
+        Route via(String other) {
+            return new Route(address, other, metric);
         }
 
         String text() {
@@ -40,6 +46,26 @@ final class RouteCommands {
                         view.vpc().vni(),
                         own.port(),
                         own.isLoopback() ? "" : "local " + own.address());
+    }
+
+    /** Runs in the WireGuard namespace, where the device's UDP socket stays. */
+    static String createEncryptedTunnel(String router, LocalVpc view, int mtu) {
+        return "link add vx1 netns %s mtu %d type vxlan id %d dstport %d local :: nolearning"
+                .formatted(router, mtu, view.vpc().vni(), WireGuardRules.VXLAN_PORT);
+    }
+
+    /** Tells the encrypted tunnel where the peers are. */
+    static List<String> encryptedPeers(LocalVpc view) {
+        return view.remote().stream()
+                .filter(eni -> view.stage(eni).sendsEncrypted())
+                .map(view::key)
+                .distinct()
+                .map(key -> new PeerKey(Objects.requireNonNull(key)))
+                .map(
+                        key ->
+                                "fdb replace %s dev vx1 dst %s self permanent"
+                                        .formatted(key.mac(), key.address()))
+                .toList();
     }
 
     static List<String> configureHost(Uplink uplink) {
@@ -81,12 +107,16 @@ final class RouteCommands {
     static List<String> removeStale(LocalVpc view, Set<Route> actual) {
         Set<Route> stale = new HashSet<>(actual);
         view.local().forEach(eni -> stale.remove(Route.to(eni, NetworkNames.device(eni))));
-        view.remote().forEach(eni -> stale.remove(Route.to(eni, TUNNEL_DEVICE)));
+        for (Interface eni : view.remote()) {
+            Route plain = Route.to(eni, TUNNEL_DEVICE);
+            stale.remove(plain);
+            stale.remove(plain.via(ENCRYPTED_DEVICE));
+        }
         List<String> commands = new ArrayList<>();
         for (Route route : stale) {
-            if (route.device().equals(TUNNEL_DEVICE)) {
+            if (route.device().equals(TUNNEL_DEVICE) || route.device().equals(ENCRYPTED_DEVICE)) {
                 commands.add("route del " + route.text());
-                commands.add("neigh del " + route.address() + " dev vx0");
+                commands.add("neigh del " + route.address() + " dev " + route.device());
             } else {
                 commands.add("link del " + route.device());
             }
@@ -94,14 +124,34 @@ final class RouteCommands {
         return commands;
     }
 
+    /** The remote interfaces that have no route through either tunnel. */
     static List<Interface> missingRemote(LocalVpc view, Set<Route> actual) {
         return view.remote().stream()
-                .filter(eni -> !actual.contains(Route.to(eni, TUNNEL_DEVICE)))
+                .filter(
+                        eni -> {
+                            Route plain = Route.to(eni, TUNNEL_DEVICE);
+                            return !actual.contains(plain)
+                                    && !actual.contains(plain.via(ENCRYPTED_DEVICE));
+                        })
                 .toList();
     }
 
-    static List<String> addRemote(Interface eni) {
-        return route(Route.to(eni, TUNNEL_DEVICE), Tunnel.parse(eni.tunnel()).mac());
+    /**
+     * Routes each remote interface through the tunnel of its stage. The metric stays, so the kernel
+     * replaces a route atomically. Encrypted ones are always written, as a peer's key may be new.
+     */
+    static List<String> routeRemote(LocalVpc view, Set<Route> actual) {
+        List<String> commands = new ArrayList<>();
+        for (Interface eni : view.remote()) {
+            Route plain = Route.to(eni, TUNNEL_DEVICE);
+            String key = view.key(eni);
+            if (key != null && view.stage(eni).sendsEncrypted()) {
+                commands.addAll(route(plain.via(ENCRYPTED_DEVICE), new PeerKey(key).mac()));
+            } else if (!actual.contains(plain)) {
+                commands.addAll(route(plain, Tunnel.parse(eni.tunnel()).mac()));
+            }
+        }
+        return commands;
     }
 
     /** Runs in the router. */

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -23,6 +24,8 @@ final class Router {
 
     /** A router that has had no route yet tracks no flows. */
     private boolean unused;
+
+    private boolean hasEncryptedTunnel;
 
     /** Whether the {@link ResolverRoute} is in place; null for a router that was just adopted. */
     private @Nullable Boolean resolving;
@@ -61,7 +64,7 @@ final class Router {
                 inside.delete(List.of("link del up0"));
             }
             uplink = createUplink(host, name, previous);
-            inside.run(RouterRules.render(view, uplink), "nft", "-f", "-");
+            inside.run(RouterRules.render(view, uplink, mtu), "nft", "-f", "-");
         }
         host.batch("ip", RouteCommands.configureHost(uplink));
         inside.batch("ip", RouteCommands.configureRouter(uplink));
@@ -112,7 +115,7 @@ final class Router {
             PublicRoutes.reconcile(host, uplink, Set.of());
         }
         if (Files.exists(NetworkNames.NAMESPACES.resolve(name))) {
-            Shell.in(name).delete(List.of("link del vx0", "link del up0"));
+            Shell.in(name).delete(List.of("link del vx0", "link del up0", "link del vx1"));
             host.run("", "ip", "netns", "del", name);
         }
     }
@@ -123,11 +126,13 @@ final class Router {
 
     /**
      * An address is routed to a new owner only after its rules are in and its old flows are gone.
+     *
+     * @param key this worker's, if it has one
      */
-    void reconcile(LocalVpc view) throws IOException {
+    void reconcile(LocalVpc view, @Nullable PeerKey key) throws IOException {
         Set<Route> actual = routes();
         inside.delete(RouteCommands.removeStale(view, actual));
-        inside.run(RouterRules.render(view, uplink), "nft", "-f", "-");
+        inside.run(RouterRules.render(view, uplink, mtu), "nft", "-f", "-");
         List<Interface> missing = RouteCommands.missingRemote(view, actual);
         if (!unused) {
             for (Interface eni : missing) {
@@ -135,10 +140,51 @@ final class Router {
             }
         }
         unused = false;
-        inside.batch("bridge", RouteCommands.peers(view, uplink));
+        if (key != null && view.usesWireGuard() && !hasEncryptedTunnel) {
+            addEncryptedTunnel(view, key);
+        }
         inside.batch(
-                "ip",
-                missing.stream().flatMap(eni -> RouteCommands.addRemote(eni).stream()).toList());
+                "bridge",
+                Stream.concat(
+                                RouteCommands.peers(view, uplink).stream(),
+                                RouteCommands.encryptedPeers(view).stream())
+                        .toList());
+        inside.batch("ip", RouteCommands.routeRemote(view, actual));
+    }
+
+    private void addEncryptedTunnel(LocalVpc view, PeerKey key) throws IOException {
+        var names = new NetworkNames(view.tunnel().port());
+        if (!inside.succeeds("", "ip", "link", "show", RouteCommands.ENCRYPTED_DEVICE)) {
+            Shell.in(names.wireGuardNamespace())
+                    .batch(
+                            "ip",
+                            List.of(
+                                    RouteCommands.createEncryptedTunnel(
+                                            names.router(view.vpc()), view, mtu)));
+        }
+        // A strict filter, inherited from the host, would drop the packets of a switching peer.
+        inside.run(
+                "0",
+                "tee",
+                "/proc/sys/net/ipv4/conf/all/rp_filter",
+                "/proc/sys/net/ipv4/conf/vx0/rp_filter",
+                "/proc/sys/net/ipv4/conf/vx1/rp_filter");
+        inside.batch("ip", List.of("link set vx1 address " + key.mac() + " up"));
+        hasEncryptedTunnel = true;
+    }
+
+    void removeEncryptedTunnel() throws IOException {
+        inside.delete(List.of("link del " + RouteCommands.ENCRYPTED_DEVICE));
+        hasEncryptedTunnel = false;
+    }
+
+    /** The ids of the remote interfaces that are routed through the plain tunnel. */
+    List<String> plainInterfaces(LocalVpc view) throws IOException {
+        Set<Route> actual = routes();
+        return view.remote().stream()
+                .filter(eni -> actual.contains(Route.to(eni, RouteCommands.TUNNEL_DEVICE)))
+                .map(Interface::id)
+                .toList();
     }
 
     /**

@@ -54,7 +54,7 @@ final class RouterRules {
         }
     }
 
-    static String render(LocalVpc view, Uplink uplink) {
+    static String render(LocalVpc view, Uplink uplink, int mtu) {
         var rules = new RouterRules(view);
         rules.script.append(baseChains(view, uplink));
         view.vpc().cidrs().forEach(cidr -> rules.element("cidrs", Cidr.parse(cidr).toString()));
@@ -73,7 +73,30 @@ final class RouterRules {
             }
         }
         rules.balancers(view);
+        if (view.usesWireGuard()) {
+            rules.encryption(view, mtu);
+        }
         return rules.script.toString();
+    }
+
+    /**
+     * The source check accepts an interface only from the tunnel that it is routed through, which
+     * rejects plain packets of an encrypting peer. A peer that is switching may use both.
+     */
+    private void encryption(LocalVpc view, int mtu) {
+        List<String> switching =
+                view.remote().stream()
+                        .filter(eni -> view.stage(eni).acceptsBoth())
+                        .map(eni -> Cidr.address(eni.privateIp()))
+                        .toList();
+        if (!switching.isEmpty()) {
+            script.append(
+                    "insert rule ip vpc source iifname \"vx*\" ip saddr { %s } accept\n"
+                            .formatted(String.join(", ", switching)));
+        }
+        script.append(
+                "insert rule ip vpc egress oifname \"vx1\" tcp flags & syn == syn tcp option maxseg size set %d\n"
+                        .formatted(WireGuardRules.maxSegmentBytes(mtu)));
     }
 
     /**
@@ -156,7 +179,7 @@ final class RouterRules {
                 ct state vmap { established : accept, related : accept, invalid : drop }
                 oifname "up0" ip daddr 127.0.0.0/16 drop
                 ct status dnat accept
-                iifname "vx0" oifname "t*" accept
+                iifname "vx*" oifname "t*" accept
                 oifname "up0" ip daddr @cidrs drop
                 oifname "up0" ip daddr 169.254.0.0/16 drop
                 oifname "up0" ip saddr != @routed drop

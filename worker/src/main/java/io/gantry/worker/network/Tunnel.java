@@ -14,6 +14,10 @@ record Tunnel(String address, int port) {
         return new Tunnel(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
     }
 
+    int wireGuardPort() {
+        return port + 1;
+    }
+
     boolean isLoopback() {
         return address.startsWith("127.");
     }

@@ -3,6 +3,7 @@ package io.gantry.worker.network;
 import io.gantry.common.acs.AcsNetworkInterface;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.dns.DnsConfig;
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.common.time.LoopThread;
@@ -53,6 +54,9 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
     /** Null if awsvpc is emulated. */
     private final @Nullable DataPlane plane;
 
+    /** Null if this worker cannot encrypt traffic. */
+    private final @Nullable WireGuardIdentity identity;
+
     private final LoopThread loop = new LoopThread("network");
     private final AtomicReference<@Nullable Desired> pending = new AtomicReference<>();
     private final HostMonitor monitor = new HostMonitor(loop);
@@ -81,7 +85,9 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         serviceConnect = new ServiceConnectTasks(this.directory.resolve("service-connect"));
         this.endpointPort = endpointPort;
         tunnel = new Tunnel(settings.tunnelAddress(), settings.tunnelPort());
-        plane = dataPlane(settings, tunnel);
+        boolean enforced = isEnforced(settings.mode());
+        identity = enforced ? identity(tunnel, this.directory.resolve("wireguard.key")) : null;
+        plane = enforced ? dataPlane(settings, tunnel, identity) : null;
         String range = settings.balancerRange();
         if (plane != null
                 && range != null
@@ -92,8 +98,7 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         }
     }
 
-    private static @Nullable DataPlane dataPlane(NetworkSettings settings, Tunnel tunnel) {
-        Mode mode = settings.mode();
+    private static boolean isEnforced(Mode mode) {
         String obstacle =
                 mode == Mode.EMULATED ? "the setting awsvpc says so" : HostNetwork.obstacle();
         if (obstacle != null && mode == Mode.ENFORCED) {
@@ -103,14 +108,38 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
             log.atWarn()
                     .addKeyValue("why", obstacle)
                     .log("awsvpc is emulated: " + HostNetwork.EMULATION_LIMITS);
+        }
+        return obstacle == null;
+    }
+
+    private static @Nullable WireGuardIdentity identity(Tunnel tunnel, Path file) {
+        if (tunnel.isLoopback()) {
             return null;
         }
+        String obstacle =
+                tunnel.wireGuardPort() > 65_535
+                        ? "it needs the port after tunnel-port"
+                        : WireGuardIdentity.obstacle();
+        if (obstacle != null) {
+            log.atInfo().addKeyValue("why", obstacle).log("this worker cannot encrypt traffic");
+            return null;
+        }
+        try {
+            return WireGuardIdentity.load(file);
+        } catch (IOException failure) {
+            throw new IllegalStateException("cannot keep the WireGuard key: " + failure, failure);
+        }
+    }
+
+    private static DataPlane dataPlane(
+            NetworkSettings settings, Tunnel tunnel, @Nullable WireGuardIdentity identity) {
         try {
             return new DataPlane(
                     Shell.HOST,
                     tunnel,
                     HostNetwork.mtu(tunnel.address()),
-                    settings.loopbackBalancers());
+                    settings.loopbackBalancers(),
+                    identity);
         } catch (IOException failure) {
             throw new IllegalStateException(failure.getMessage(), failure);
         }
@@ -128,6 +157,10 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
             attributes.put(VpcNetwork.TUNNEL_ATTRIBUTE, tunnel.toString());
         } else {
             attributes.put(VpcNetwork.ADDRESS_ATTRIBUTE, tunnel.address());
+        }
+        if (identity != null) {
+            attributes.put(VpcNetwork.KEY_ATTRIBUTE, identity.publicKey().hex());
+            attributes.put(HostGuarantee.TRAFFIC_ENCRYPTION.capability(), "true");
         }
         String range = plane == null ? settings.loopbackBalancers() : settings.balancerRange();
         if (range != null) {

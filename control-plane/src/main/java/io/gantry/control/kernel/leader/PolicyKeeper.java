@@ -32,7 +32,9 @@ public final class PolicyKeeper {
             wanted = wanted.withSelectiveFencing(false);
         }
         if (state.level() < Policy.GUARANTEES_LEVEL) {
-            wanted = wanted.withRequiredGuarantees(List.of());
+            wanted = wanted.withRequiredGuarantees(List.of()).withTrafficEncryption(null);
+        } else if (wanted.trafficEncryption() == null) {
+            wanted = wanted.withTrafficEncryption(state.policy().trafficEncryption());
         }
         if (state.policy().equals(wanted)) {
             return;

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     this nor {@code keepReturned} is set, as before feature level 3, all service tasks are
  * @param requiredGuarantees those that a task is not placed without, if it asks for them; null for
  *     none
+ * @param trafficEncryption whether workers encrypt the traffic between them; null if no node has
+ *     ever said. A leader that does not say keeps it
  */
 public record Policy(
         long stoppedTaskRetentionMillis,
@@ -31,11 +33,12 @@ public record Policy(
         boolean keepReturned,
         @Nullable Map<String, Integer> quotas,
         boolean selectiveFencing,
-        @Nullable List<HostGuarantee> requiredGuarantees) {
+        @Nullable List<HostGuarantee> requiredGuarantees,
+        @Nullable Boolean trafficEncryption) {
     /** The feature level from which a running task can gain or lose its lease. */
     public static final int SELECTIVE_FENCING_LEVEL = 3;
 
-    /** The feature level from which all nodes know {@link #requiredGuarantees}. */
+    /** The feature level from which all nodes know the guarantees and traffic encryption. */
     public static final int GUARANTEES_LEVEL = 3;
 
     private static final long RETENTION_MILLIS = 60L * 60 * 1000;
@@ -63,6 +66,7 @@ public record Policy(
                 keepReturned,
                 null,
                 false,
+                null,
                 null);
     }
 
@@ -74,7 +78,8 @@ public record Policy(
                 keepReturned,
                 changed,
                 selectiveFencing,
-                requiredGuarantees);
+                requiredGuarantees,
+                trafficEncryption);
     }
 
     public Policy withSelectiveFencing(boolean selective) {
@@ -85,7 +90,8 @@ public record Policy(
                 keepReturned,
                 quotas,
                 selective,
-                requiredGuarantees);
+                requiredGuarantees,
+                trafficEncryption);
     }
 
     public Policy withRequiredGuarantees(List<HostGuarantee> required) {
@@ -96,7 +102,24 @@ public record Policy(
                 keepReturned,
                 quotas,
                 selectiveFencing,
-                required);
+                required,
+                trafficEncryption);
+    }
+
+    public Policy withTrafficEncryption(@Nullable Boolean enabled) {
+        return new Policy(
+                stoppedTaskRetentionMillis,
+                disconnectedAfterMillis,
+                lostAfterMillis,
+                keepReturned,
+                quotas,
+                selectiveFencing,
+                requiredGuarantees,
+                enabled);
+    }
+
+    public boolean encryptsTraffic() {
+        return Boolean.TRUE.equals(trafficEncryption);
     }
 
     public Policy {

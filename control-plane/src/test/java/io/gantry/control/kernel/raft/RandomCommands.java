@@ -236,6 +236,7 @@ public final class RandomCommands {
                         () ->
                                 new Command.SetPolicy(
                                         new Policy(3_600_000L + random.nextInt(100_000))
+                                                .withTrafficEncryption(true)
                                                 .withRequiredGuarantees(
                                                         List.of(HostGuarantee.VOLUME_ENCRYPTION))));
         return choices.get(random.nextInt(choices.size())).get();

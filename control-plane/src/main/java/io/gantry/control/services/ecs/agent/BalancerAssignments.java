@@ -64,7 +64,7 @@ record BalancerAssignments(
                         state, placement.balancerArn(), arn -> certificate(keys, state, arn));
         VpcNetwork vpc = TaskInterfaces.network(state, config.vpcId());
         List<String> groups = row.model().balancer().securityGroups();
-        vpcs.add(vpc);
+        vpcs.add(TunnelKeys.addTo(root, state, vpc));
         nodes.add(
                 new BalancerNode(
                         node.id(),

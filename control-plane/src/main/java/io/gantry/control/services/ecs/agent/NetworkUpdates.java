@@ -112,6 +112,7 @@ final class NetworkUpdates {
                     .distinct()
                     .sorted()
                     .map(vpc -> TaskInterfaces.network(state.state(), vpc))
+                    .map(vpc -> TunnelKeys.addTo(installation, state.state(), vpc))
                     .forEach(
                             vpc -> {
                                 networks.add(vpc);
@@ -157,6 +158,11 @@ final class NetworkUpdates {
         sentNodes = balancers.nodes();
         return new AcsMessage.GantryNetworkMessage(
                 networks, sentNodes, dns, serviceConnect, root.sequence());
+    }
+
+    /** Makes the next call render the state, although no interface has changed. */
+    void invalidate() {
+        seen = List.of();
     }
 
     /** Whether certificates wait for an encryption key, whose arrival changes no state. */

@@ -49,6 +49,7 @@ public final class Sessions implements Replica.Listener {
     private final SequencedSet<WorkerSession> due = new LinkedHashSet<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean allChanged = new AtomicBoolean();
+    private final AtomicBoolean keysChanged = new AtomicBoolean();
     private volatile State lastApplied = State.EMPTY;
     private volatile int connections;
 
@@ -103,6 +104,10 @@ public final class Sessions implements Replica.Listener {
     @Override
     public void applied(State state, Changes changes) {
         note(changes);
+        if (TunnelKeys.changed(lastApplied, state)) {
+            keysChanged.set(true);
+            schedule();
+        }
         if (NetworkUpdates.changed(lastApplied, state)
                 || FileSystemDeletionUpdates.changed(lastApplied, state)
                 || VolumeUpdates.changed(context.volumeWork(), lastApplied, state)
@@ -131,6 +136,7 @@ public final class Sessions implements Replica.Listener {
 
     @Override
     public void restored(State state) {
+        context.timers().run(() -> sessions.values().forEach(WorkerSession::touchNetworks));
         context.timers()
                 .run(() -> List.copyOf(sessions.values()).forEach(WorkerSession::lookAtAll));
     }
@@ -143,6 +149,10 @@ public final class Sessions implements Replica.Listener {
 
     private void lookAtTouched() {
         scheduled.set(false);
+        if (keysChanged.getAndSet(false)) {
+            sessions.values().forEach(WorkerSession::touchNetworks);
+            allChanged.set(true);
+        }
         if (allChanged.getAndSet(false)) {
             due.addAll(sessions.values());
         }

@@ -195,6 +195,11 @@ final class WorkerSession {
         look();
     }
 
+    /** The keys of its peers may have changed. */
+    void touchNetworks() {
+        networks.invalidate();
+    }
+
     /** Says whatever the agent should know and has not been told, of tasks that were touched. */
     void look() {
         if (closed) {

@@ -292,6 +292,21 @@ class ControllerRunnerTest {
     }
 
     @Test
+    void aLeaderThatDoesNotSetTrafficEncryptionKeepsIt() {
+        known = 3;
+        common = CompletableFuture.completedFuture(3);
+        policy = new Policy(Duration.ofHours(2).toMillis());
+        duties = duties(world.log, ControllerRunnerTest::realm);
+        lead();
+        world.time.advance(Duration.ofSeconds(12));
+
+        var _ = world.log.submit(new Command.SetPolicy(Policy.DEFAULT.withTrafficEncryption(true)));
+        world.time.advance(Duration.ofSeconds(12));
+
+        assertThat(world.log.ecs().policy()).isEqualTo(policy.withTrafficEncryption(true));
+    }
+
+    @Test
     void aPolicyThatIsLostIsProposedAgain() {
         policy = new Policy(Duration.ofDays(2).toMillis());
         duties = duties(world.log, ControllerRunnerTest::realm);

@@ -65,14 +65,9 @@ public final class HostGuarantees {
             case VOLUME_ENCRYPTION -> hasEncryptedVolume(worker);
             // Every Fargate task has a limit, 20 GiB by default.
             case EPHEMERAL_STORAGE -> launchType.equals(Capacity.FARGATE);
-            case TRAFFIC_ENCRYPTION -> footprint.network() != null && encryptsTraffic();
+            case TRAFFIC_ENCRYPTION ->
+                    footprint.network() != null && state.policy().encryptsTraffic();
         };
-    }
-
-    /** Whether the installation encrypts the traffic of awsvpc tasks between workers. */
-    private boolean encryptsTraffic() {
-        List<HostGuarantee> required = state.policy().requiredGuarantees();
-        return required != null && required.contains(HostGuarantee.TRAFFIC_ENCRYPTION);
     }
 
     /** The volume decides, not the configuration: it may be a kept one, or come from a snapshot. */

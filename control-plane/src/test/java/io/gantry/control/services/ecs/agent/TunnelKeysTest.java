@@ -1,0 +1,172 @@
+package io.gantry.control.services.ecs.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.acs.AcsMessage;
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.model.WorkerId;
+import io.gantry.common.traffic.BalancerNode;
+import io.gantry.control.TestNode;
+import io.gantry.control.kernel.state.Command.SetPolicy;
+import io.gantry.control.services.elb.ElbFixture;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ecs.EcsClient;
+
+/** What a worker learns of a peer; each has a balancer node and a task in one VPC. */
+@SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
+final class TunnelKeysTest implements Outbound {
+    private static final String OWN = "192.0.2.1:8703";
+    private static final String PEER = "192.0.2.2:8703";
+
+    private final ElbFixture fixture = new ElbFixture();
+    private final TestNode node = fixture.node;
+    private final EcsClient ecs = node.client(EcsClient.builder());
+    private WorkerId peer;
+    private VpcNetwork sent;
+
+    private WorkerId connect(String tunnel, String key) {
+        return fixture.connectWorker(
+                ecs,
+                Map.of(
+                        VpcNetwork.MODE_ATTRIBUTE,
+                        "enforced",
+                        VpcNetwork.TUNNEL_ATTRIBUTE,
+                        tunnel,
+                        VpcNetwork.KEY_ATTRIBUTE,
+                        key,
+                        BalancerNode.RANGE_ATTRIBUTE,
+                        "192.0.2.224/28"));
+    }
+
+    @BeforeEach
+    void start() {
+        var sessions =
+                new Sessions(node.log, node.log, node.context.live(), node.time, node.time, "n1");
+        sessions.start();
+        ecs.createCluster(r -> r.clusterName("default"));
+        WorkerId own = connect(OWN, "aa");
+        peer = connect(PEER, "bb");
+        sessions.open(own, node.log.ecs().workers().get(own).session(), this);
+        node.time.advance(Duration.ofSeconds(2));
+        fixture.balancer("web", "application");
+        node.time.advance(Duration.ofSeconds(2));
+        ecs.registerTaskDefinition(
+                r ->
+                        r.family("web")
+                                .networkMode("awsvpc")
+                                .containerDefinitions(c -> c.name("main").image("web").memory(16)));
+        startTask(own);
+        startTask(peer);
+    }
+
+    private void startTask(WorkerId worker) {
+        String subnet = fixture.subnets.getFirst();
+        assertThat(
+                        ecs.startTask(
+                                        r ->
+                                                r.taskDefinition("web")
+                                                        .containerInstances(worker.toString())
+                                                        .networkConfiguration(
+                                                                n ->
+                                                                        n.awsvpcConfiguration(
+                                                                                a ->
+                                                                                        a.subnets(
+                                                                                                subnet))))
+                                .failures())
+                .isEmpty();
+        settle();
+    }
+
+    private void settle() {
+        node.time.advance(Duration.ofMillis(1));
+    }
+
+    private void encrypt(boolean enabled) {
+        node.submit(new SetPolicy(node.log.state().policy().withTrafficEncryption(enabled)));
+        settle();
+    }
+
+    private List<String> keysAt(String tunnel) {
+        return sent.interfaces().stream()
+                .filter(eni -> eni.tunnel().equals(tunnel))
+                .map(eni -> sent.encryption().keys().get(eni.id()))
+                .toList();
+    }
+
+    @Test
+    void keysAreSentFromTheFirstSettingOnAlsoWhileSwitchingOff() {
+        assertThat(sent.encryption()).isNull();
+
+        encrypt(true);
+        assertThat(sent.encryption().enabled()).isTrue();
+        assertThat(keysAt(OWN)).containsExactly("aa", "aa");
+        assertThat(keysAt(PEER)).containsExactly("bb", "bb");
+
+        encrypt(false);
+        assertThat(sent.encryption().enabled()).isFalse();
+        assertThat(keysAt(PEER)).containsExactly("bb", "bb");
+    }
+
+    @Test
+    void aWorkerThatClaimsAnothersAddressHasItsKeyOnlyForItsOwnTasks() {
+        encrypt(true);
+
+        startTask(connect(PEER, "cc"));
+
+        assertThat(keysAt(PEER)).containsExactlyInAnyOrder("bb", "bb", "cc");
+    }
+
+    @Test
+    void aNewKeyIsSent() {
+        encrypt(true);
+        var instance =
+                ecs.describeContainerInstances(r -> r.containerInstances(peer.toString()))
+                        .containerInstances()
+                        .getFirst();
+
+        ecs.registerContainerInstance(
+                r ->
+                        r.containerInstanceArn(instance.containerInstanceArn())
+                                .totalResources(instance.registeredResources())
+                                .attributes(
+                                        a -> a.name(VpcNetwork.MODE_ATTRIBUTE).value("enforced"),
+                                        a -> a.name(VpcNetwork.TUNNEL_ATTRIBUTE).value(PEER),
+                                        a -> a.name(VpcNetwork.KEY_ATTRIBUTE).value("dd")));
+        settle();
+
+        assertThat(keysAt(PEER)).contains("dd").containsOnly("dd");
+    }
+
+    @Test
+    void aDeregisteredWorkerLosesItsKeyAndItsTunnel() {
+        encrypt(true);
+
+        ecs.deregisterContainerInstance(r -> r.containerInstance(peer.toString()).force(true));
+        settle();
+
+        assertThat(keysAt(PEER)).isEmpty();
+        assertThat(sent.encryption().keys().values()).containsOnly("aa");
+    }
+
+    @Override
+    public void send(AcsMessage message) {
+        if (message instanceof AcsMessage.GantryNetworkMessage network
+                && !network.vpcs().isEmpty()) {
+            sent = network.vpcs().getFirst();
+        }
+    }
+
+    @Override
+    public boolean writable() {
+        return true;
+    }
+
+    @Override
+    public void close(String reason) {
+        throw new AssertionError(reason);
+    }
+}
