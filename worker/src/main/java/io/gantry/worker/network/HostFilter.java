@@ -21,6 +21,7 @@ final class HostFilter {
     /** The scripts that were applied last, by table. */
     private final Map<String, String> tables = new HashMap<>();
 
+    private List<String> balancerAddresses = List.of();
     private String chain = "";
     private boolean removed;
     private boolean policiesFail;
@@ -48,6 +49,7 @@ final class HostFilter {
     /** Forwards the listener ports of exactly these nodes. */
     void forwardListeners(List<BalancerNode> nodes) throws IOException {
         applyTable(names.balancerTable(), BalancerFronts.nftables(names, nodes));
+        balancerAddresses = nodes.stream().map(BalancerNode::address).toList();
     }
 
     private boolean applyTable(String table, String script) throws IOException {
@@ -90,7 +92,11 @@ final class HostFilter {
     }
 
     private boolean lacksChain() throws IOException {
-        List<String> actual = host.run("", "iptables", "-w", "-S").lines().toList();
+        List<String> actual = host.outputOrNothing("iptables", "-w", "2", "-S").lines().toList();
+        if (actual.isEmpty()) {
+            // A firewall holds the lock; even an empty table lists its policies.
+            return false;
+        }
         return !actual.contains("-A FORWARD -j " + names.chain())
                 || !chain.lines().filter(line -> line.startsWith("-A ")).allMatch(actual::contains);
     }
@@ -109,6 +115,9 @@ final class HostFilter {
                     router,
                     "--reply-dst",
                     router);
+        }
+        for (String address : balancerAddresses) {
+            host.succeeds("", "conntrack", "-D", "-p", "udp", "--orig-dst", Cidr.address(address));
         }
     }
 
