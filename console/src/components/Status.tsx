@@ -4,7 +4,7 @@ import { duration } from "./format";
 
 const COLORS: [RegExp, string][] = [
     [/unhealthy|fail|^alarm$|error|impaired|disconnected|unreachable|lost|denied/i, "red"],
-    [/rollback|drain|stopping|deactivating|deprovisioning|insufficient|degraded/i, "orange"],
+    [/rollback|drain|stopping|deactivating|deprovisioning|insufficient|degraded|^warning$/i, "orange"],
     [/pending|provisioning|activating|progress|initial|waiting|deploying|creating/i, "blue"],
     [
         /^(running|active|healthy|ok|passed|completed|(create|update)_complete|successful|succeeded|enabled|available|in-use|steady|leader|follower)$/i,

@@ -13,6 +13,7 @@ import { Status } from "../../components/Status";
 import { concise } from "../services/messages";
 import { ServiceTable } from "../services/ServiceTable";
 import { needsAttention, serviceState } from "../services/state";
+import { HostFindings, machines, useFindings } from "./HostFindings";
 import { useSummary, workerState, type WorkerSummary } from "./summary";
 
 const MAX_PROBLEMS = 8;
@@ -34,7 +35,7 @@ function Attention({ problems }: { problems: Problem[] }) {
         <Section title="Needs attention">
             <Stack gap="xs">
                 {problems.slice(0, MAX_PROBLEMS).map(({ state, name, href, detail }) => (
-                    <div key={href + name} className="problem break">
+                    <div key={href + name + detail} className="problem break">
                         <Status of={state} />
                         <To href={href}>{name}</To>
                         <Text size="sm" c="dimmed" lineClamp={2}>
@@ -102,6 +103,7 @@ function GetStarted() {
 export default function Overview() {
     const summary = useSummary();
     const members = useQuery({ queryKey: ["members"], queryFn: () => operate<Members>("status") });
+    const findings = useFindings();
     const alarms = useCall("monitoring", "describeAlarms", {
         StateValue: "ALARM",
         AlarmTypes: ["MetricAlarm", "CompositeAlarm"],
@@ -118,6 +120,14 @@ export default function Overview() {
         ...(members.data?.nodes ?? [])
             .filter((node) => !node.up)
             .map((node) => ({ state: "unreachable", name: `Node ${node.id}`, href: "/", detail: node.address })),
+        ...findings
+            .filter(({ finding }) => finding.severity === "ERROR")
+            .map((entry) => ({
+                state: "error",
+                name: `${machines(entry)}: ${entry.finding.check}`,
+                href: "/",
+                detail: entry.finding.message,
+            })),
         ...(services ?? []).filter(needsAttention).map((service) => ({
             state: serviceState(service),
             name: `${service.cluster}/${service.name}`,
@@ -186,6 +196,7 @@ export default function Overview() {
                     </Loaded>
                 </Section>
             </SimpleGrid>
+            <HostFindings findings={findings} />
             {!!services?.length && (
                 <Section title="Services">
                     <ServiceTable />

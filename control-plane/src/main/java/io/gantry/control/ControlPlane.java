@@ -274,6 +274,20 @@ public final class ControlPlane implements AutoCloseable {
                         context, modules, new NodeHeadroom(config, commands, security, clock));
         metrics.headroom(headroom, audience);
         operatorCalls.putAll(new HeadroomCalls(headroom, peerCalls).byName());
+        var probes =
+                new NodeProbes(
+                        () -> raft.membership().peers(),
+                        raft::state,
+                        closing.on(new LoopThread("probes")));
+        operatorCalls.putAll(
+                new FindingCalls(
+                                config.node(),
+                                raft,
+                                peerCalls,
+                                probes,
+                                logic.ecs().telemetry().reports(),
+                                clock)
+                        .byName());
         operatorCalls.put("console-link", console.browsers().linkCall());
         Map<String, HttpServer.Upgrade> upgrades = new HashMap<>(streams.upgrades());
         upgrades.putAll(channels.upgrades());

@@ -18,6 +18,7 @@ import io.gantry.launcher.chaos.KillCommand;
 import io.gantry.launcher.chaos.RequestFaultsCommand;
 import io.gantry.launcher.check.CheckCommand;
 import io.gantry.launcher.client.Explanation;
+import io.gantry.launcher.doctor.DoctorCommand;
 import io.gantry.launcher.export.ExportCommand;
 import io.gantry.launcher.host.EnvCommand;
 import io.gantry.launcher.host.InitCommand;
@@ -68,6 +69,7 @@ final class GantryCommand implements Runnable {
                     new CommandGroup(
                             "Inspect and debug",
                             StatusCommand.class,
+                            DoctorCommand.class,
                             TasksCommand.class,
                             TaskCommand.class,
                             LogsCommand.class,

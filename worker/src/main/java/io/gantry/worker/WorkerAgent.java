@@ -116,6 +116,7 @@ public final class WorkerAgent implements AutoCloseable {
     private volatile @Nullable VpcNetworks networks;
     private @Nullable BalancerHost balancers;
     private @Nullable SharedDirectoryMonitor efs;
+    private @Nullable WorkerChecks checks;
 
     private WorkerAgent(WorkerConfig config, CaBundle authorities) {
         this.authorities = authorities;
@@ -132,7 +133,7 @@ public final class WorkerAgent implements AutoCloseable {
                         config.dataDirectory().resolve("journal"),
                         config.cluster(),
                         new SecureRandom());
-        nodes = new KnownNodes(config.endpoints(), config.dataDirectory().resolve("nodes.json"));
+        nodes = knownNodes(config);
         storedCredentials =
                 new StoredCredentials(config.dataDirectory().resolve("roles"), this::state);
         credentials = storedCredentials.store();
@@ -145,6 +146,10 @@ public final class WorkerAgent implements AutoCloseable {
                         config.caFile(),
                         this::state,
                         this::report);
+    }
+
+    static KnownNodes knownNodes(WorkerConfig config) {
+        return new KnownNodes(config.endpoints(), config.dataDirectory().resolve("nodes.json"));
     }
 
     private AgentState state() {
@@ -297,6 +302,13 @@ public final class WorkerAgent implements AutoCloseable {
         if (balancers != null) {
             balancers.restore(journal.state().runningInVpcs());
         }
+        checks =
+                new WorkerChecks(
+                        config,
+                        nodes.endpoints(),
+                        tasks,
+                        networks,
+                        usesEngine ? journal.identity().agentId() : null);
         tasks.begin(found);
         new Tidying(tasks::state, containers, config.images().cleanup().interval(), loop).begin();
         log.atInfo()
@@ -451,6 +463,9 @@ public final class WorkerAgent implements AutoCloseable {
     @Override
     public void close() {
         finishWork();
+        if (checks != null) {
+            checks.close();
+        }
         volumes.close();
         if (efs != null) {
             efs.close();

@@ -5,6 +5,8 @@ import io.gantry.common.acs.AcsMessage.GantryNetworkMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsMessage.GantryVolumeMessage;
 import io.gantry.common.acs.AcsMessage.GantryVolumeStatusMessage;
+import io.gantry.common.acs.TcsMessage.GantryCheckReportMessage;
+import io.gantry.common.acs.TcsMessage.GantryProbePlanMessage;
 import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.time.Clock;
@@ -130,6 +132,16 @@ public final class WorkerLogic {
     /** Reports what the proxies counted. May be called from any thread. */
     public void report(GantryTrafficMessage traffic) {
         loop.run(() -> session.report(traffic));
+    }
+
+    /** Reports the results of the host checks. May be called from any thread. */
+    public void report(GantryCheckReportMessage results) {
+        loop.run(() -> session.report(results));
+    }
+
+    /** Where the answers to those results go; set before the worker begins. */
+    public void sendPlansTo(Consumer<GantryProbePlanMessage> receiver) {
+        session.sendPlansTo(receiver);
     }
 
     /** Adds or removes a capability. May be called from any thread. */

@@ -17,6 +17,8 @@ public final class TcsCodec {
                             TcsMessage.PublishInstanceStatusRequest.class,
                             TcsMessage.GantryTrafficMessage.class,
                             TcsMessage.GantryDiskMessage.class,
+                            TcsMessage.GantryCheckReportMessage.class,
+                            TcsMessage.GantryProbePlanMessage.class,
                             TcsMessage.AckPublishMetric.class,
                             TcsMessage.AckPublishHealth.class,
                             TcsMessage.AckPublishInstanceStatus.class,

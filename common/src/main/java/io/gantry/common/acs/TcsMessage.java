@@ -2,6 +2,8 @@ package io.gantry.common.acs;
 
 import static java.util.Objects.requireNonNull;
 
+import io.gantry.common.doctor.CheckReport;
+import io.gantry.common.doctor.Probe;
 import io.gantry.common.traffic.TrafficCounts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,26 @@ public sealed interface TcsMessage {
 
     /** Gantry's extension, agent to server: the worker's fullest disk. It is not acknowledged. */
     record GantryDiskMessage(long bytes, long freeBytes) implements TcsMessage {}
+
+    /** Gantry's extension, agent to server: the results of the worker's host checks. */
+    record GantryCheckReportMessage(long sentMillis, CheckReport report) implements TcsMessage {
+        public GantryCheckReportMessage {
+            requireNonNull(report, "report");
+        }
+    }
+
+    /**
+     * Gantry's extension, server to agent: the answer to a {@link GantryCheckReportMessage}.
+     *
+     * @param reportMillis when that was sent, by the worker's clock
+     * @param probes those that the worker sends or expects
+     */
+    record GantryProbePlanMessage(long reportMillis, long nodeMillis, List<Probe> probes)
+            implements TcsMessage {
+        public GantryProbePlanMessage {
+            probes = List.copyOf(probes);
+        }
+    }
 
     /** Server to agent. */
     record AckPublishMetric(@Nullable String message) implements TcsMessage {}

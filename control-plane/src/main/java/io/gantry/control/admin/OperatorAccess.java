@@ -43,6 +43,8 @@ public record OperatorAccess(Authorizer authorizer, Permissions permissions)
                                                     Permission.ANY_RESOURCE));
                     // A link grants only what its creator's key does.
                     case "console-link" -> _ -> List.of();
+                    // It tells a worker only about itself.
+                    case "own-findings" -> _ -> List.of();
                     default -> null;
                 });
     }

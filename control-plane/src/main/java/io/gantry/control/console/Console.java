@@ -45,6 +45,7 @@ public record Console(
                             "members",
                             "status",
                             "summary",
+                            "findings",
                             "faults")
                     .map(name -> "gantry/" + name)
                     .collect(Collectors.toUnmodifiableSet());

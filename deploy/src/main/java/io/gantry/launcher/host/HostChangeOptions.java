@@ -1,13 +1,12 @@
 package io.gantry.launcher.host;
 
-import io.gantry.common.config.Settings;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
-import io.gantry.worker.WorkerConfig;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -17,7 +16,6 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -71,7 +69,7 @@ final class HostChangeOptions {
 
     void applyForWorker(HostFiles files, Progress progress) throws IOException {
         if (!none) {
-            var config = WorkerConfig.from(Settings.of(files.config(Kind.WORKER), Map.of()));
+            var config = NodeSettings.readWorker(files.config(Kind.WORKER));
             var changes = new HostChanges(files, progress);
             changes.trust(config.endpoints());
             changes.admit(

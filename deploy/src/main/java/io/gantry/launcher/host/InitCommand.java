@@ -6,6 +6,7 @@ import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.JoinToken;
 import io.gantry.launcher.client.PinnedTrust;
 import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.doctor.DoctorCommand;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.options.BalancerRangeOption;
@@ -90,6 +91,7 @@ public final class InitCommand implements Callable<Integer> {
                         node.awaitReady(config),
                         config.region());
         progress.done("the node %s is ready".formatted(config.node()));
+        DoctorCommand.printFindings(files);
         System.out.println();
         TokenCommand.print(
                 remote,

@@ -6,6 +6,7 @@ import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.Membership;
 import io.gantry.launcher.client.PinnedTrust;
 import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.doctor.DoctorCommand;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.options.BalancerRangeOption;
@@ -79,6 +80,7 @@ public final class JoinCommand implements Callable<Integer> {
                                         range);
                     }
                 });
+        DoctorCommand.printFindings(files);
         return 0;
     }
 

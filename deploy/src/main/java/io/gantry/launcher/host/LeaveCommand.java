@@ -1,6 +1,5 @@
 package io.gantry.launcher.host;
 
-import io.gantry.common.config.Settings;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.JoinToken;
 import io.gantry.launcher.client.Credentials;
@@ -10,15 +9,14 @@ import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Leftovers;
 import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
-import io.gantry.worker.WorkerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -84,7 +82,7 @@ public final class LeaveCommand implements Callable<Integer> {
     }
 
     private static Leftovers leftovers(HostFiles files) {
-        return Leftovers.of(WorkerConfig.from(Settings.of(files.config(Kind.WORKER), Map.of())));
+        return Leftovers.of(NodeSettings.readWorker(files.config(Kind.WORKER)));
     }
 
     private void removeMember(HostService service) throws IOException {

@@ -1,15 +1,19 @@
 package io.gantry.launcher.lifecycle;
 
+import io.gantry.common.doctor.Diagnosis;
 import io.gantry.launcher.admin.TlsCommand;
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Membership;
 import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.doctor.FindingsText;
+import io.gantry.launcher.doctor.NodeDiagnosis;
 import io.gantry.launcher.local.ClusterTables;
 import io.gantry.launcher.local.StatusPages;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.JsonText;
 import io.gantry.launcher.text.Progress;
 import io.gantry.launcher.text.TerminalText;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -34,6 +38,7 @@ final class RemoteStatusReport {
                 ? new Membership(remote, new Progress(System.out)).table()
                         + ClusterTables.clusters(remote.reader())
                         + warnings(remote)
+                        + findings(remote)
                 : new QuorumReport(poll, false).text();
     }
 
@@ -48,6 +53,7 @@ final class RemoteStatusReport {
         json.set(
                 "nodes", JsonText.tree(new Membership(operator, new Progress(System.err)).nodes()));
         json.set("clusters", JsonText.tree(ClusterTables.toJson(account.reader())));
+        json.set("findings", FindingsText.json(diagnose(operator)));
         return json.set("warnings", JsonText.tree(warnings(operator).strip().lines().toList()));
     }
 
@@ -57,6 +63,7 @@ final class RemoteStatusReport {
                 .objectNode()
                 .putNull("nodes")
                 .putNull("clusters")
+                .putNull("findings")
                 .putNull("warnings");
     }
 
@@ -68,6 +75,19 @@ final class RemoteStatusReport {
                         () -> headroomWarnings(operator), Thread::startVirtualThread);
         String lines = TlsCommand.warnings(operator).stripLeading() + headroom.join();
         return lines.isEmpty() ? "" : "\n" + lines;
+    }
+
+    /** The findings of the host checks, after an empty line; empty if there is none. */
+    static String findings(Remote operator) {
+        return FindingsText.summary(diagnose(operator));
+    }
+
+    private static List<Diagnosis.Entry> diagnose(Remote operator) {
+        try {
+            return NodeDiagnosis.ask(operator.api(), "findings", null).findings();
+        } catch (ApiClient.RefusedException | Failure olderReleaseOrAmongTheWarnings) {
+            return List.of();
+        }
     }
 
     private static String headroomWarnings(Remote operator) {

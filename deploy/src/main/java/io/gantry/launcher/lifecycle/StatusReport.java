@@ -53,14 +53,17 @@ final class StatusReport {
         Remote operator = operator();
         return text
                 + ClusterTables.clusters(chosen.apply(operator).reader())
-                + RemoteStatusReport.warnings(operator);
+                + RemoteStatusReport.warnings(operator)
+                + RemoteStatusReport.findings(operator);
     }
 
     private Remote operator() {
         return session.remote().at(poll.serving());
     }
 
-    /** The report as JSON. Without a leader, the nodes, clusters and warnings are null. */
+    /**
+     * The report as JSON. Without a leader, the nodes, clusters, findings and warnings are null.
+     */
     ObjectNode json() {
         ObjectNode json =
                 poll.hasQuorum()

@@ -1,5 +1,6 @@
 package io.gantry.worker.dataplane;
 
+import io.gantry.common.doctor.Probe;
 import io.gantry.worker.network.BalancerFronts;
 import io.gantry.worker.network.WiredNode;
 import java.io.Closeable;
@@ -24,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * the thread that started it, so the address leaves a data plane that has died.
  */
 final class Keepalived implements AutoCloseable {
-    /** Not VRRP's standard group, where other routers of the LAN may use the same ids. */
-    private static final String MULTICAST_GROUP = "224.0.0.178";
-
     /** Also lets it install its signal handlers before the first reload. */
     private static final Duration SETTLE = Duration.ofSeconds(1);
 
@@ -61,7 +59,7 @@ final class Keepalived implements AutoCloseable {
         var text =
                 new StringBuilder(
                         "global_defs {\n  vrrp_version 3\n  vrrp_mcast_group4 "
-                                + MULTICAST_GROUP
+                                + Probe.VRRP_GROUP
                                 + "\n}\n");
         for (WiredNode wired : nodes) {
             String address = wired.node().address();

@@ -10,7 +10,7 @@ import java.lang.invoke.MethodHandle;
 import java.util.function.Supplier;
 
 /** An open network namespace, which a platform thread enters to create a socket in it. */
-final class NetworkNamespace implements AutoCloseable {
+public final class NetworkNamespace implements AutoCloseable {
     private static final int CLONE_NEWNET = 0x4000_0000;
     private static final int O_CLOEXEC = 0x8_0000;
     private static final MethodHandle OPEN =
@@ -22,7 +22,7 @@ final class NetworkNamespace implements AutoCloseable {
 
     private int descriptor;
 
-    NetworkNamespace(String path) throws IOException {
+    public NetworkNamespace(String path) throws IOException {
         descriptor = descriptor(path);
         if (descriptor < 0) {
             throw new IOException("cannot open the network namespace " + path);
@@ -59,7 +59,7 @@ final class NetworkNamespace implements AutoCloseable {
     }
 
     /** Runs {@code create} in the namespace. It must start no thread, which would stay there. */
-    <T> T call(Supplier<T> create) {
+    public <T> T call(Supplier<T> create) {
         enter();
         try {
             return create.get();

@@ -12,7 +12,9 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.StructLayout;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,9 @@ public final class Syscalls {
     private static final int O_PATH = 0x20_0000;
     private static final long MS_BIND = 0x1000;
     private static final int MNT_DETACH = 2;
+    private static final short AF_INET = 2;
+    private static final int SOCK_RAW = 3;
+    private static final int SOCKADDR_BYTES = 16;
 
     private static final Linker LINKER = Linker.nativeLinker();
     private static final MethodHandle OPEN = function("open", ADDRESS, JAVA_INT);
@@ -39,6 +44,11 @@ public final class Syscalls {
             function("mount", ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
     private static final MethodHandle UMOUNT = function("umount2", ADDRESS, JAVA_INT);
     private static final MethodHandle STATVFS = function("statvfs", ADDRESS, ADDRESS);
+    private static final MethodHandle GETEUID = function("geteuid");
+    private static final MethodHandle SOCKET = function("socket", JAVA_INT, JAVA_INT, JAVA_INT);
+    private static final MethodHandle BIND = function("bind", JAVA_INT, ADDRESS, JAVA_INT);
+    private static final MethodHandle SENDTO =
+            function("sendto", JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT);
     private static final MethodHandle CLOSE = function("close", JAVA_INT);
     private static final MethodHandle STRERROR =
             LINKER.downcallHandle(
@@ -96,6 +106,40 @@ public final class Syscalls {
 
     static void statvfs(Path path, MemorySegment struct) throws ErrnoException {
         call(STATVFS, path.toString(), struct);
+    }
+
+    public static boolean isRoot() {
+        try {
+            return call(GETEUID) == 0;
+        } catch (ErrnoException largeUserId) {
+            return false;
+        }
+    }
+
+    /** Sends one IPv4 packet. Multicast leaves by the device that has the source address. */
+    public static void sendIp(InetAddress from, InetAddress to, int protocol, byte[] payload)
+            throws ErrnoException {
+        int socket = call(SOCKET, (int) AF_INET, SOCK_RAW | O_CLOEXEC, protocol);
+        try (Arena arena = Arena.ofConfined()) {
+            call(BIND, socket, socketAddress(arena, from), SOCKADDR_BYTES);
+            call(
+                    SENDTO,
+                    socket,
+                    arena.allocateFrom(ValueLayout.JAVA_BYTE, payload),
+                    (long) payload.length,
+                    0,
+                    socketAddress(arena, to),
+                    SOCKADDR_BYTES);
+        } finally {
+            close(socket);
+        }
+    }
+
+    private static MemorySegment socketAddress(Arena arena, InetAddress address) {
+        MemorySegment struct = arena.allocate(SOCKADDR_BYTES, Integer.BYTES);
+        struct.set(ValueLayout.JAVA_SHORT, 0, AF_INET);
+        struct.asSlice(Integer.BYTES).copyFrom(MemorySegment.ofArray(address.getAddress()));
+        return struct;
     }
 
     public static void close(int descriptor) {

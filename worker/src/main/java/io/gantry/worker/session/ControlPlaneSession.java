@@ -246,6 +246,16 @@ public final class ControlPlaneSession {
         tcs.send(traffic);
     }
 
+    /** Sends the results of the host checks, if there is a connection. */
+    public void report(TcsMessage.GantryCheckReportMessage results) {
+        tcs.send(results);
+    }
+
+    /** Where the answers to those results go. */
+    public void sendPlansTo(Consumer<TcsMessage.GantryProbePlanMessage> receiver) {
+        tcs.sendPlansTo(receiver);
+    }
+
     /** Whether the control plane can send work. May be called from any thread. */
     public boolean isConnected() {
         return acs.isOpen();

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +46,7 @@ final class TcsChannel implements Link.Use {
     private final RuntimeStatus status;
     private final Set<String> unwell = new TreeSet<>();
     private int connection;
+    private Consumer<TcsMessage.GantryProbePlanMessage> plans = _ -> {};
     private TcsMessage.@Nullable GantryDiskMessage disk;
 
     TcsChannel(SessionParts parts, Backoff backoff, Supplier<String> ids) {
@@ -60,6 +62,10 @@ final class TcsChannel implements Link.Use {
 
     void diskMeasured(TcsMessage.GantryDiskMessage latest) {
         disk = latest;
+    }
+
+    void sendPlansTo(Consumer<TcsMessage.GantryProbePlanMessage> receiver) {
+        plans = receiver;
     }
 
     Link link() {
@@ -105,6 +111,10 @@ final class TcsChannel implements Link.Use {
     public boolean received(String frame) {
         try {
             TcsMessage message = TcsCodec.decode(frame);
+            if (message instanceof TcsMessage.GantryProbePlanMessage plan) {
+                plans.accept(plan);
+                return true;
+            }
             return message instanceof TcsMessage.HeartbeatMessage
                     || message instanceof TcsMessage.AckPublishMetric
                     || message instanceof TcsMessage.AckPublishHealth

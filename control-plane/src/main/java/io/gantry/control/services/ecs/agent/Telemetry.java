@@ -46,6 +46,7 @@ public final class Telemetry {
     private final TaskMetrics tasks;
     private final TrafficMetrics traffic;
     private final WorkerDisks disks;
+    private final WorkerReports reports;
     private final ImpairmentReporter impairments;
 
     public Telemetry(Observations observations, NodeContext node) {
@@ -56,6 +57,7 @@ public final class Telemetry {
         tasks = new TaskMetrics(node.metrics(), clock, node.loops().patrol());
         traffic = new TrafficMetrics(node.metrics());
         disks = new WorkerDisks(clock);
+        reports = new WorkerReports(replica::state, clock);
         impairments = new ImpairmentReporter(node.commands());
     }
 
@@ -65,6 +67,10 @@ public final class Telemetry {
 
     public WorkerDisks disks() {
         return disks;
+    }
+
+    public WorkerReports reports() {
+        return reports;
     }
 
     public TrafficMetrics traffic() {
@@ -100,6 +106,8 @@ public final class Telemetry {
                 disks.record(from, disk);
                 yield null;
             }
+            case TcsMessage.GantryCheckReportMessage results ->
+                    reports.record(from.worker(), results);
             case PublishHealthRequest health -> {
                 health.tasks().forEach(task -> report(from, task));
                 yield new AckPublishHealth("ok");

@@ -163,6 +163,17 @@ final class WorkerIdentityTest {
     }
 
     @Test
+    void aWorkerIsNamedAfterItsKey() {
+        String arn = agent("rack-7").arn();
+        assertThat(
+                        root.describeContainerInstances(d -> d.containerInstances(arn))
+                                .containerInstances()
+                                .getFirst()
+                                .attributes())
+                .contains(Attribute.builder().name("gantry.worker-name").value("rack-7").build());
+    }
+
+    @Test
     void aKeyRegistersOneInstanceInItsCluster() {
         Agent own = agent("w1");
         Agent other = agent("w2");

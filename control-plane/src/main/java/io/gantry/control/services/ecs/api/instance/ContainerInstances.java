@@ -22,6 +22,7 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerInstance;
@@ -61,21 +62,27 @@ public final class ContainerInstances {
         String cluster = refs.cluster(state, request.cluster()).name();
         Registration registration = Registration.of(request);
         WorkerId known = known(refs, cluster, request.containerInstanceArn());
+        WorkerKey key = state.state().get(WorkerKey.TABLE, accessKeyId);
+        var attributes = new TreeMap<>(registration.attributes());
+        if (key != null) {
+            attributes.putIfAbsent(Worker.NAME_ATTRIBUTE, key.name());
+        }
         var command =
                 new InstanceCommand.RegisterWorker(
                         known == null ? context.ids().worker() : known,
                         known != null,
                         cluster,
-                        registration.attributes(),
+                        attributes,
                         Tags.checked(request.tags(), GantryTag.Place.CONTAINER_INSTANCE),
                         registration.resources(),
                         registration.reservedPorts(),
                         registering.clientToken(),
                         registration.gpus());
-        boolean ownKey = state.state().get(WorkerKey.TABLE, accessKeyId) != null;
         Reply reply =
                 quorum.accept(
-                        ownKey ? new WorkerKeyCommand.Register(accessKeyId, command) : command);
+                        key != null
+                                ? new WorkerKeyCommand.Register(accessKeyId, command)
+                                : command);
         if (!(reply instanceof EcsReply.WorkerRegistered(WorkerId id))) {
             throw new IllegalStateException("unexpected reply " + reply);
         }

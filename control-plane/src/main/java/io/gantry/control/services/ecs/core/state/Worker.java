@@ -37,6 +37,9 @@ public record Worker(
     /** By what name EC2 knows the machine, if it is one of EC2. */
     public static final String INSTANCE_ID_ATTRIBUTE = "gantry.ec2-instance-id";
 
+    /** What operators call it. */
+    public static final String NAME_ATTRIBUTE = "gantry.worker-name";
+
     public Worker {
         claims = List.copyOf(claims);
     }

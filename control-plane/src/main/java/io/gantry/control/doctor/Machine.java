@@ -1,0 +1,57 @@
+package io.gantry.control.doctor;
+
+import io.gantry.common.doctor.CheckReport;
+import io.gantry.common.doctor.Finding;
+import io.gantry.common.doctor.HostCheck;
+import io.gantry.common.model.HostGuarantee;
+import io.gantry.control.services.ecs.agent.ProbePlanner;
+import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A node or a worker, and its last report.
+ *
+ * @param id of the node or container instance
+ * @param label such as {@code worker w1}
+ * @param host a node's address; empty for a worker
+ * @param port the first of a node's three ports
+ * @param findings those of the report, and those that the nodes have made
+ */
+public record Machine(
+        String id,
+        String label,
+        String host,
+        int port,
+        CheckReport report,
+        List<Finding> findings) {
+
+    public static Machine node(
+            String id, String host, int port, CheckReport report, List<Finding> findings) {
+        return new Machine(id, "node " + id, host, port, report, findings);
+    }
+
+    /** Adds the guarantees that the worker has not registered. */
+    public static Machine worker(Worker row, CheckReport report) {
+        var findings = new ArrayList<>(report.findings());
+        for (HostGuarantee guarantee : HostGuarantee.values()) {
+            if (!row.attributes().containsKey(guarantee.capability())
+                    && (guarantee != HostGuarantee.TRAFFIC_ENCRYPTION
+                            || ProbePlanner.hasTunnel(row))) {
+                findings.add(
+                        HostCheck.GUARANTEES.warning(
+                                guarantee.description() + " is not enforced",
+                                "give the host what %s needs, and restart the worker; the nodes' setting %s keeps tasks off it until then"
+                                        .formatted(guarantee.id(), HostGuarantee.SETTING)));
+            }
+        }
+        String id = row.id().toString();
+        return new Machine(
+                id,
+                "worker " + row.attributes().getOrDefault(Worker.NAME_ATTRIBUTE, id),
+                "",
+                0,
+                report,
+                findings);
+    }
+}

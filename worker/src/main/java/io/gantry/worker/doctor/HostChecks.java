@@ -1,0 +1,106 @@
+package io.gantry.worker.doctor;
+
+import io.gantry.common.doctor.Finding;
+import io.gantry.common.doctor.Finding.Severity;
+import io.gantry.common.doctor.HostCheck;
+import io.gantry.common.doctor.LocalAddresses;
+import io.gantry.common.doctor.Probe;
+import io.gantry.worker.docker.EngineChecks;
+import io.gantry.worker.docker.UsualEngine;
+import io.gantry.worker.linux.Syscalls;
+import io.gantry.worker.network.NetworkSettings;
+import io.gantry.worker.runtime.Executables;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The checks of a worker's machine that need no other machine's help. They block.
+ *
+ * @param directories where the worker writes, its data directory first
+ * @param nodes the worker's endpoints; empty if it has not joined
+ */
+public record HostChecks(
+        NetworkSettings.Mode awsvpc, EngineUse engine, List<Path> directories, List<URI> nodes) {
+
+    /** Whether the worker needs Docker or Podman. */
+    public enum EngineUse {
+        NONE,
+        OPTIONAL,
+        REQUIRED
+    }
+
+    private static KernelChecks kernel() {
+        return new KernelChecks(Path.of("/"), Executables::find);
+    }
+
+    /** The checks that start no program. */
+    public List<Finding> cheap() {
+        var findings = new ArrayList<Finding>();
+        var watched = new ArrayList<>(directories);
+        if (engine != EngineUse.NONE) {
+            findings.addAll(kernel().cgroups());
+            Severity severity = engine == EngineUse.REQUIRED ? Severity.ERROR : Severity.WARNING;
+            try (var checks = new EngineChecks()) {
+                findings.addAll(checks.engine(severity, watched::add));
+            }
+        }
+        findings.addAll(DiskChecks.space(watched));
+        findings.addAll(DiskChecks.fsync(directories.getFirst(), DiskChecks.MAX_WORKER_FSYNC));
+        return findings;
+    }
+
+    /** The checks that start programs, or make the engine call the nodes. */
+    public List<Finding> costly() {
+        var findings = new ArrayList<Finding>();
+        boolean root = Syscalls.isRoot();
+        boolean networks =
+                awsvpc == NetworkSettings.Mode.AUTO || awsvpc == NetworkSettings.Mode.ENFORCED;
+        Severity severity = root && networks ? Severity.ERROR : Severity.WARNING;
+        if (root) {
+            findings.addAll(networks ? kernel().network(severity) : List.of());
+            findings.addAll(kernel().devices());
+        } else {
+            findings.add(
+                    HostCheck.KERNEL.warning(
+                            "without root, the kernel's features can be neither checked nor used: awsvpc is emulated, and EBS volumes do not work",
+                            "run Gantry as root"));
+        }
+        findings.addAll(new ToolChecks(Executables::find).run(severity));
+        if (!registries().isEmpty()) {
+            try (var checks = new EngineChecks()) {
+                registries().forEach(node -> findings.addAll(checks.trust(node)));
+            }
+        }
+        return findings;
+    }
+
+    /** The registries that an engine must be told to trust; Docker trusts the loopback. */
+    public List<String> registries() {
+        return engine == EngineUse.NONE || (engine == EngineUse.OPTIONAL && !UsualEngine.isLikely())
+                ? List.of()
+                : nodes.stream()
+                        .map(URI::getAuthority)
+                        .filter(node -> !node.matches("(localhost|127\\.[0-9.]+)(:[0-9]+)?"))
+                        .toList();
+    }
+
+    /** A probe of each endpoint on another machine. */
+    public List<Probe> apiProbes() {
+        return nodes.stream()
+                .filter(node -> !LocalAddresses.isLocal(node.getHost()))
+                .map(
+                        node ->
+                                new Probe(
+                                        Probe.Kind.API,
+                                        LocalAddresses.sourceFor(node.getHost()),
+                                        node.getHost(),
+                                        port(node)))
+                .toList();
+    }
+
+    private static int port(URI node) {
+        return node.getPort() >= 0 ? node.getPort() : node.getScheme().equals("https") ? 443 : 80;
+    }
+}
