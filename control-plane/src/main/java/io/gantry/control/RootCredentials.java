@@ -2,15 +2,14 @@ package io.gantry.control;
 
 import io.gantry.common.config.CredentialsProfile;
 import io.gantry.common.config.MalformedTextException;
+import io.gantry.common.disk.WholeFile;
 import io.gantry.control.admin.AccessKeys;
 import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +52,7 @@ final class RootCredentials {
 
     /** Makes the file hold {@code key}, unless it does, or holds several profiles. */
     void write(AccessKey key) {
-        CredentialsProfile known = read();
+        CredentialsProfile known = WholeFile.isUnwritten(file) ? null : read();
         if (known != null && key.equals(key(known))) {
             return;
         }
@@ -68,16 +67,7 @@ final class RootCredentials {
         String text =
                 "[default]\n" + ID + " = " + key.id() + "\n" + SECRET + " = " + key.secret() + "\n";
         try {
-            Path directory = file.toAbsolutePath().getParent();
-            Path fresh =
-                    Files.createTempFile(
-                            directory,
-                            "root-credentials",
-                            ".new",
-                            PosixFilePermissions.asFileAttribute(
-                                    PosixFilePermissions.fromString("rw-------")));
-            Files.writeString(fresh, text);
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+            WholeFile.writePrivate(file, text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException unwritable) {
             throw new UncheckedIOException("cannot write " + file, unwritable);
         }

@@ -1,9 +1,12 @@
 package io.gantry.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.config.Settings;
+import io.gantry.control.kernel.raft.codec.Release;
+import io.gantry.control.kernel.raft.disk.LevelMark;
 import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node's settings and credentials as people write them. */
 final class NodeFilesTest {
@@ -71,6 +75,17 @@ final class NodeFilesTest {
     @CsvSource({"'', true", "fencing: auto, true", "fencing: all, false"})
     void fencingIsSelectiveUnlessAllIsAskedFor(String line, boolean selective) throws IOException {
         assertThat(config(line).policy().selectiveFencing()).isEqualTo(selective);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 110})
+    void filesThatAPowerCutLeftUnwrittenDoNotStopANode(int zeros) throws IOException {
+        Path file = Files.write(directory.resolve("credentials"), new byte[zeros]);
+        new RootCredentials(file).write(new AccessKey("A", "a"));
+        assertThat(file).content().contains("aws_access_key_id = A");
+
+        Files.write(directory.resolve("feature-level"), new byte[zeros]);
+        assertThatNoException().isThrownBy(() -> LevelMark.check(directory, Release.OWN));
     }
 
     @Test

@@ -1,15 +1,18 @@
 package io.gantry.common.disk;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 
 /** A file that is either the old one or the new one, whatever happens meanwhile. */
 public final class WholeFile {
+    private static final int BLOCK_BYTES = 4096;
 
     private WholeFile() {}
 
@@ -30,6 +33,19 @@ public final class WholeFile {
             replace(file, fresh, content);
         } finally {
             Files.deleteIfExists(fresh);
+        }
+    }
+
+    /**
+     * Whether a small file is empty or all zeros, as a power cut leaves one that was not fsynced.
+     * False if it cannot be read.
+     */
+    public static boolean isUnwritten(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] start = in.readNBytes(BLOCK_BYTES);
+            return Arrays.equals(start, new byte[start.length]);
+        } catch (IOException unreadable) {
+            return false;
         }
     }
 

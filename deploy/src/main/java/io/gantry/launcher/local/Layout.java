@@ -1,12 +1,13 @@
 package io.gantry.launcher.local;
 
 import io.gantry.common.disk.PrivateDirectory;
+import io.gantry.common.disk.WholeFile;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.launcher.text.Failure;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -100,10 +101,8 @@ public record Layout(Path home) {
 
     /** Writes a file in one step, so that nobody meets half of it. */
     public static void write(Path path, String content) {
-        Path fresh = path.resolveSibling(path.getFileName() + ".new");
         try {
-            Files.writeString(fresh, content);
-            Files.move(fresh, path, StandardCopyOption.REPLACE_EXISTING);
+            WholeFile.write(path, content.getBytes(StandardCharsets.UTF_8));
         } catch (IOException refused) {
             throw new Failure("Cannot write %s: %s".formatted(path, refused.getMessage()), refused);
         }

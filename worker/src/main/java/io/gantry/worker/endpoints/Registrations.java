@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The workers of this machine, in a directory with a file for each that nobody but their user may
@@ -91,8 +90,7 @@ final class Registrations implements AutoCloseable {
 
     private static void add(List<Peer> others, Path file) throws IOException {
         try {
-            JsonNode node = AcsJson.mapper().readTree(Files.readString(file));
-            Entry entry = AcsJson.mapper().treeToValue(node, Entry.class);
+            Entry entry = AcsJson.mapper().readValue(Files.readAllBytes(file), Entry.class);
             if (entry.isAlive()) {
                 others.add(new Peer(entry.port, entry.token));
             } else {

@@ -114,7 +114,9 @@ public final class FileFence implements Fence {
         boolean same =
                 Files.exists(boot)
                         && Files.exists(renewed(directory))
-                        && Files.readString(boot).strip().equals(time.boot());
+                        && Files.readString(boot, StandardCharsets.ISO_8859_1)
+                                .strip()
+                                .equals(time.boot());
         if (same) {
             String text = Files.readString(renewed(directory)).strip();
             renewedCentis = text.matches("[0-9]{1,15}") ? Long.parseLong(text) : 0;

@@ -3,6 +3,7 @@ package io.gantry.worker.process;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.disk.WholeFile;
 import io.gantry.worker.runtime.ContainerNeeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,7 @@ final class ProcessSecrets {
             throws IOException {
         if (!values.isEmpty()) {
             AcsTask references = task.withoutSecrets().withContainers(List.of(container));
-            Files.write(
+            WholeFile.write(
                     place.path().resolve(REFERENCES),
                     AcsJson.mapper().writeValueAsBytes(references));
             byRuntimeId.put(place.id(), values);

@@ -3,14 +3,18 @@ package io.gantry.worker.fence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The lease in its file, and the guard that acts on it. */
 final class FenceTest {
@@ -64,6 +68,18 @@ final class FenceTest {
         fence.renew(fence.stamp());
         centis += 1_234;
         assertThat(open().ageMillis()).isEqualTo(12_340);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\0\0\0\0", "\u00ff"})
+    void filesThatAPowerCutHasTornHoldNoLease(String content) throws IOException {
+        open().cover("t.web", 54_000, "process /nowhere");
+        for (String name : List.of("boot", "renewed", "guard", "tasks/t.web")) {
+            Files.writeString(directory.resolve(name), content, StandardCharsets.ISO_8859_1);
+        }
+        boot = "boot-2";
+        assertThat(open().ageMillis()).isGreaterThan(1L << 60);
+        assertThat(directory.resolve("tasks")).isEmptyDirectory();
     }
 
     @Test

@@ -70,6 +70,16 @@ final class ProcessRuntimeTest {
         return new ContainerKey(ARN, container.name());
     }
 
+    @Test
+    void aContainerWhoseFilesAPowerCutHasEmptiedIsDiscarded() throws Exception {
+        Path torn = Files.createDirectories(directory.resolve("torn"));
+        for (String name : List.of("spec", "launched", "stat", "exit", "secret-references")) {
+            Files.createFile(torn.resolve(name));
+        }
+        assertThat(runtime().adopt()).isEmpty();
+        awaitTrue(() -> !Files.exists(torn));
+    }
+
     private <T extends AgentEvent> T next(Class<T> type) throws InterruptedException {
         AgentEvent event = events.poll(30, TimeUnit.SECONDS);
         assertThat(event).isInstanceOf(type);

@@ -1,13 +1,14 @@
 package io.gantry.control.kernel.raft.disk;
 
+import io.gantry.common.disk.WholeFile;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.state.Changes;
 import io.gantry.control.kernel.state.State;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,10 @@ public final class LevelMark implements Replica.Listener {
     }
 
     private static int parse(Path file) throws IOException {
+        if (WholeFile.isUnwritten(file)) {
+            // The level is noted again from the state.
+            return 0;
+        }
         String text = Files.readString(file).strip();
         try {
             return Integer.parseInt(text);
@@ -72,9 +77,7 @@ public final class LevelMark implements Replica.Listener {
             if (Files.exists(file) && parse(file) >= level) {
                 return;
             }
-            Path fresh = file.resolveSibling(NAME + ".new");
-            Files.writeString(fresh, level + "\n");
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+            WholeFile.write(file, (level + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException refused) {
             // A node with an older release will find out when it applies the entry.
             log.atWarn().setCause(refused).log("the feature level could not be noted");
