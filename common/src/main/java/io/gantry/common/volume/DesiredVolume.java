@@ -11,18 +11,30 @@ import org.jspecify.annotations.Nullable;
  * @param fileSystemType ext3, ext4 or xfs; a volume from a snapshot has the snapshot's
  * @param source what a new volume is restored from; null for an empty one. Only read for {@link
  *     Intent#CREATE}
+ * @param passphrase null unless the volume is encrypted
  */
 public record DesiredVolume(
         VolumeKey key,
         Intent intent,
         long sizeBytes,
         String fileSystemType,
-        @Nullable ResticSnapshot source) {
+        @Nullable ResticSnapshot source,
+        @Nullable VolumePassphrase passphrase) {
 
     public DesiredVolume {
         requireNonNull(key, "key");
         requireNonNull(intent, "intent");
         requireNonNull(fileSystemType, "fileSystemType");
+    }
+
+    /** A volume that is not encrypted. */
+    public DesiredVolume(
+            VolumeKey key,
+            Intent intent,
+            long sizeBytes,
+            String fileSystemType,
+            @Nullable ResticSnapshot source) {
+        this(key, intent, sizeBytes, fileSystemType, source, null);
     }
 
     /** What the worker may do about the volume. */

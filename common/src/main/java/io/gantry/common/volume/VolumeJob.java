@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     it
  * @param snapshotId restic's
  * @param whenUnused whether a snapshot must wait until no task of the worker uses the volume
+ * @param passphrase of the volume, if it may be encrypted
  */
 public record VolumeJob(
         String id,
@@ -21,7 +22,8 @@ public record VolumeJob(
         @Nullable VolumeKey volume,
         @Nullable String directory,
         @Nullable String snapshotId,
-        boolean whenUnused) {
+        boolean whenUnused,
+        @Nullable VolumePassphrase passphrase) {
 
     public VolumeJob {
         requireNonNull(id, "id");
@@ -36,7 +38,11 @@ public record VolumeJob(
             @Nullable VolumeKey volume,
             @Nullable String directory,
             @Nullable String snapshotId) {
-        this(id, kind, repository, volume, directory, snapshotId, false);
+        this(id, kind, repository, volume, directory, snapshotId, false, null);
+    }
+
+    public VolumeJob withPassphrase(@Nullable VolumePassphrase next) {
+        return new VolumeJob(id, kind, repository, volume, directory, snapshotId, whenUnused, next);
     }
 
     /** See the factory methods. */
@@ -54,7 +60,7 @@ public record VolumeJob(
 
     /** Stores all writes to a volume, also those of a task that was given up and still runs. */
     public static VolumeJob finalSnapshot(String id, ResticRepository to, VolumeKey volume) {
-        return new VolumeJob(id, Kind.SNAPSHOT_VOLUME, to, volume, null, null, true);
+        return new VolumeJob(id, Kind.SNAPSHOT_VOLUME, to, volume, null, null, true, null);
     }
 
     /** Stores a directory's files. A file system that was never used is empty. */

@@ -1,7 +1,6 @@
 package io.gantry.worker.volume;
 
 import io.gantry.common.acs.AcsJson;
-import io.gantry.common.disk.DirectoryCheck;
 import io.gantry.common.disk.WholeFile;
 import io.gantry.common.volume.JobStatus;
 import io.gantry.common.volume.JobStatus.State;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,7 +26,6 @@ import tools.jackson.core.JacksonException;
 /** Runs the listed jobs. Successes are kept on disk, so a restart does not repeat them. */
 final class Jobs {
     private static final int MAX_RUNNING = 4;
-    private static final String COPIES = "copies";
 
     /** A node whose state lags may list a job again that another no longer listed. */
     private static final Duration RESULT_RETENTION = Duration.ofHours(1);
@@ -71,7 +68,7 @@ final class Jobs {
                 }
             }
         }
-        for (Path copy : VolumeStore.list(store.path(COPIES))) {
+        for (Path copy : store.copies()) {
             String id = copy.getFileName().toString();
             if (!unfinished.contains(id) && !operations.isRunning(id)) {
                 VolumeStore.deleteTree(copy);
@@ -109,7 +106,8 @@ final class Jobs {
 
     private void run(VolumeJob job) throws IOException, InterruptedException {
         if (job.kind() == VolumeJob.Kind.SNAPSHOT_VOLUME) {
-            copy(job.id(), require(job.volume(), "volume"));
+            VolumeKey volume = require(job.volume(), "volume");
+            store.locked(volume, () -> store.copy(volume, job.id(), job.passphrase()));
         }
         slots.acquire();
         try {
@@ -137,7 +135,9 @@ final class Jobs {
         return switch (job.kind()) {
             case SNAPSHOT_VOLUME ->
                     restic.backUpImage(
-                            job.repository(), job.id(), store.path(COPIES).resolve(job.id()));
+                            job.repository(),
+                            job.id(),
+                            store.copyDirectory(require(job.volume(), "volume"), job.id()));
             case BACK_UP_DIRECTORY ->
                     directories.backUp(
                             job.id(), require(job.directory(), "directory"), job.repository());
@@ -150,25 +150,6 @@ final class Jobs {
                 yield null;
             }
         };
-    }
-
-    /**
-     * Copies a volume once for a job, so that waiting, retries and restarts keep its point in time.
-     */
-    private void copy(String id, VolumeKey volume) throws IOException, InterruptedException {
-        Path target = store.directory(COPIES).resolve(id);
-        if (Files.exists(target.resolve(VolumeStore.IMAGE))) {
-            return;
-        }
-        Path staged = store.temporaryDirectory();
-        try {
-            store.locked(volume, () -> store.copy(volume, staged));
-            DirectoryCheck.syncAll(staged);
-            Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
-            DirectoryCheck.sync(store.path(COPIES));
-        } finally {
-            VolumeStore.deleteTree(staged);
-        }
     }
 
     private static ResticSnapshot snapshot(VolumeJob job) throws VolumeException {

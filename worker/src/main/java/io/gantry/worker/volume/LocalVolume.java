@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param desired null if the control plane does not list it
  * @param sizeBytes null if it does not exist
+ * @param unlocked whether it is encrypted, and the kernel has its key
  * @param taskArn the task that has it
  * @param snapshotting whether a snapshot of it is unfinished
  */
@@ -20,6 +21,7 @@ record LocalVolume(
         @Nullable DesiredVolume desired,
         @Nullable Long sizeBytes,
         boolean mounted,
+        boolean unlocked,
         @Nullable String taskArn,
         boolean snapshotting) {
 
@@ -28,6 +30,7 @@ record LocalVolume(
         CREATE,
         GROW,
         UNMOUNT,
+        LOCK,
         DELETE
     }
 
@@ -47,7 +50,13 @@ record LocalVolume(
                 return Step.GROW;
             }
         }
-        return mounted && taskArn == null ? Step.UNMOUNT : Step.NONE;
+        if (taskArn != null) {
+            return Step.NONE;
+        }
+        if (mounted) {
+            return Step.UNMOUNT;
+        }
+        return unlocked && !snapshotting ? Step.LOCK : Step.NONE;
     }
 
     /** The status, given the failure of the {@link #next} step. */

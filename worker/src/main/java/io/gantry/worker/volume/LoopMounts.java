@@ -98,7 +98,7 @@ final class LoopMounts {
     }
 
     /** The loop device of an image; empty if it has none. */
-    private static String device(Path image) throws IOException, InterruptedException {
+    static String device(Path image) throws IOException, InterruptedException {
         return Programs.run("losetup", "--noheadings", "--output", "NAME", "--associated", image);
     }
 
@@ -136,26 +136,34 @@ final class LoopMounts {
         return point.resolveSibling(point.getFileName() + ".lock");
     }
 
-    /** Grows the file system to the length of its image. It may be mounted afterwards. */
+    /**
+     * Grows the file system to the length of its image. It may be mounted afterwards. Growth is
+     * journaled only while it is mounted, so that is tried first.
+     */
     static void resize(Path image, Path point) throws IOException, InterruptedException {
         boolean xfs = type(image).equals("xfs");
-        if (!xfs && device(image).isEmpty()) {
-            Programs.Result checked = Programs.pipe(Programs.command("e2fsck", "-f", "-p", image));
-            // 1 says that it has corrected something.
-            if (checked.status() != 0 && checked.status() != 1) {
-                throw new VolumeException("e2fsck failed: " + checked.errors() + checked.output());
-            }
-            Programs.run("resize2fs", image);
-            return;
-        }
+        boolean inUse = isMounted(point) || !device(image).isEmpty();
         mount(image, point);
         String device = device(image);
         Programs.run("losetup", "--set-capacity", device);
         if (xfs) {
             Programs.run("xfs_growfs", "-d", point);
-        } else {
+        } else if (inUse) {
             Programs.run("resize2fs", device);
+        } else if (Programs.pipe(Programs.command("resize2fs", device)).status() != 0) {
+            unmount(point);
+            resizeUnmounted(image);
         }
+    }
+
+    /** For a worker without CAP_SYS_RESOURCE. */
+    private static void resizeUnmounted(Path image) throws IOException, InterruptedException {
+        Programs.Result checked = Programs.pipe(Programs.command("e2fsck", "-f", "-p", image));
+        // 1 says that it has corrected something.
+        if (checked.status() != 0 && checked.status() != 1) {
+            throw new VolumeException("e2fsck failed: " + checked.errors() + checked.output());
+        }
+        Programs.run("resize2fs", image);
     }
 
     /**

@@ -43,6 +43,8 @@ final class Programs {
                     "xfsprogs",
                     "xfs_growfs",
                     "xfsprogs",
+                    "cryptsetup",
+                    "cryptsetup-bin",
                     "restic",
                     "restic",
                     "tar",
@@ -78,7 +80,13 @@ final class Programs {
     /** Returns the output; throws with the program's message if it fails. */
     static String run(String program, Object... arguments)
             throws IOException, InterruptedException {
-        Result result = pipe(command(program, arguments));
+        return runWithInput("", program, arguments);
+    }
+
+    /** The same with an input that fits into a pipe. */
+    static String runWithInput(String input, String program, Object... arguments)
+            throws IOException, InterruptedException {
+        Result result = pipe(input, _ -> false, command(program, arguments));
         if (result.status() != 0) {
             throw new VolumeException(program + " failed: " + result.errors().strip());
         }
@@ -93,9 +101,14 @@ final class Programs {
     /** The same, but a program is stopped once it prints an error line that {@code aborts}. */
     static Result pipe(Predicate<String> aborts, ProcessBuilder... commands)
             throws IOException, InterruptedException {
+        return pipe("", aborts, commands);
+    }
+
+    private static Result pipe(String input, Predicate<String> aborts, ProcessBuilder... commands)
+            throws IOException, InterruptedException {
         List<Process> processes = ProcessBuilder.startPipeline(List.of(commands));
         try {
-            processes.getFirst().getOutputStream().close();
+            write(processes.getFirst(), input);
             CompletableFuture<String> output = read(processes.getLast().getInputStream());
             List<CompletableFuture<String>> errors = new ArrayList<>();
             processes.forEach(process -> errors.add(readErrors(process, aborts)));
@@ -115,6 +128,17 @@ final class Programs {
                     String.join("", errors.stream().map(CompletableFuture::join).toList()));
         } finally {
             processes.forEach(Programs::terminate);
+        }
+    }
+
+    private static void write(Process process, String input) throws IOException {
+        try (OutputStream stream = process.getOutputStream()) {
+            stream.write(input.getBytes(UTF_8));
+        } catch (IOException unread) {
+            // The status and the errors of a program that has ended say more.
+            if (process.onExit().completeOnTimeout(process, 1, TimeUnit.SECONDS).join().isAlive()) {
+                throw unread;
+            }
         }
     }
 

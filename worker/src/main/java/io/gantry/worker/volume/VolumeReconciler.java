@@ -70,6 +70,7 @@ final class VolumeReconciler {
                 desired,
                 creating ? null : store.sizeBytes(key),
                 store.hasMountPoint(key),
+                store.isUnlocked(key),
                 attachments.holder(key),
                 snapshotting);
     }
@@ -84,6 +85,8 @@ final class VolumeReconciler {
         }
         if (step == Step.UNMOUNT) {
             store.unmount(key);
+        } else if (step == Step.LOCK) {
+            store.lock(key);
         } else if (step == Step.DELETE) {
             store.delete(key);
         } else if (step == Step.GROW && desired != null) {
@@ -91,7 +94,7 @@ final class VolumeReconciler {
                 // Growing a mounted ext file system needs a capability that root may lack.
                 store.unmount(key);
             }
-            store.grow(key, desired.sizeBytes());
+            store.grow(desired);
         } else if (step == Step.CREATE && desired != null) {
             String obstacle = LoopMounts.obstacle();
             if (obstacle != null) {

@@ -5,6 +5,7 @@ import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.common.disk.WholeFile;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.VolumeKey;
+import io.gantry.common.volume.VolumePassphrase;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
@@ -31,12 +33,18 @@ public final class VolumeStore {
     /** Holds the previous size from before the image is extended until its file system is. */
     private static final String GROWING = "growing";
 
+    /** Holds the size of an encrypted volume, whose image cannot be seen while it is locked. */
+    private static final String SIZE = "size";
+
+    private static final String COPIES = "copies";
+
     /** Left free for the volumes in use, which get I/O errors when the disk is full. */
     private static final long RESERVED_BYTES = 256 << 20;
 
     private static final Pattern NAME = Pattern.compile("([\\w-]{1,100})\\.(\\d{1,18})");
 
     private final VolumeSettings settings;
+    private final BlockEncryption encryption;
     private final Path images;
     private final Path mounts;
     private final Path temporary;
@@ -45,18 +53,34 @@ public final class VolumeStore {
     /** The size of the copies in progress, which must fit on the disk together. */
     private final AtomicLong copyingBytes = new AtomicLong();
 
-    VolumeStore(VolumeSettings settings) {
+    VolumeStore(VolumeSettings settings, BlockEncryption encryption) {
+        this.encryption = encryption;
         this.settings = settings;
         images = settings.directory().resolve("images");
         mounts = settings.directory().resolve("mounts");
         temporary = settings.directory().resolve("tmp");
     }
 
-    /** Unmounts the volumes of a stopped worker that has the default {@code volume-dir}. */
+    /**
+     * Unmounts and locks the volumes of a stopped worker that has the default {@code volume-dir}.
+     */
     public static void unmountAll(Path dataDirectory) throws IOException, InterruptedException {
-        for (Path point :
-                mountPoints(VolumeSettings.defaultDirectory(dataDirectory).resolve("mounts"))) {
+        unmountAll(VolumeSettings.defaultDirectory(dataDirectory), new Cryptsetup());
+    }
+
+    static void unmountAll(Path directory, BlockEncryption encryption)
+            throws IOException, InterruptedException {
+        for (Path point : mountPoints(directory.resolve("mounts"))) {
             LoopMounts.unmount(point);
+        }
+        lockAll(directory.resolve("images"), encryption);
+        lockAll(directory.resolve("tmp"), encryption);
+    }
+
+    private static void lockAll(Path parent, BlockEncryption encryption)
+            throws IOException, InterruptedException {
+        for (Path home : list(parent)) {
+            new EncryptedDirectory(home, encryption).lock();
         }
     }
 
@@ -74,7 +98,12 @@ public final class VolumeStore {
             }
         }
         if (Files.exists(temporary)) {
+            lockAll(temporary, encryption);
             deleteTree(temporary);
+        }
+        // restic does not fsync its cache, and older versions take a torn file for corrupt data.
+        if (Files.exists(path("cache"))) {
+            deleteTree(path("cache"));
         }
     }
 
@@ -103,8 +132,26 @@ public final class VolumeStore {
         return key.id() + '.' + key.generation();
     }
 
+    private Path home(VolumeKey key) throws VolumeException {
+        return images.resolve(name(key));
+    }
+
+    private EncryptedDirectory encrypted(VolumeKey key) throws VolumeException {
+        return new EncryptedDirectory(home(key), encryption);
+    }
+
     private Path image(VolumeKey key) throws VolumeException {
-        return images.resolve(name(key)).resolve(IMAGE);
+        return (encrypted(key).exists() ? encrypted(key).root() : home(key)).resolve(IMAGE);
+    }
+
+    boolean isUnlocked(VolumeKey key) throws IOException {
+        return isValid(key) && encrypted(key).isUnlocked();
+    }
+
+    /** Unmounts a volume and, if it is encrypted, removes its key from the kernel. */
+    void lock(VolumeKey key) throws IOException, InterruptedException {
+        unmount(key);
+        encrypted(key).lock();
     }
 
     Path mountPoint(VolumeKey key) throws VolumeException {
@@ -116,6 +163,9 @@ public final class VolumeStore {
         try {
             if (!isValid(key)) {
                 return null;
+            }
+            if (encrypted(key).exists()) {
+                return Long.parseLong(Files.readString(home(key).resolve(SIZE)));
             }
             long length = Files.size(image(key));
             try {
@@ -152,18 +202,19 @@ public final class VolumeStore {
         return directory;
     }
 
-    /** A new directory, which is removed at the next start at the latest. */
-    Path temporaryDirectory() throws IOException {
-        return Files.createTempDirectory(directory("tmp"), "new-");
-    }
-
     void create(DesiredVolume volume, Restic restic) throws IOException, InterruptedException {
         Path target = directory("images").resolve(name(volume.key()));
         requireSpace(volume.source() == null ? 0 : restic.sizeBytes(volume.source()));
-        Path staged = temporaryDirectory();
-        Path image = staged.resolve(IMAGE);
+        Path staged = Files.createTempDirectory(directory("tmp"), "new-");
+        var encrypted = new EncryptedDirectory(staged, encryption);
+        VolumePassphrase passphrase = volume.passphrase();
+        Path root = passphrase == null ? staged : encrypted.root();
+        Path image = root.resolve(IMAGE);
         Path point = directory("mounts").resolve(staged.getFileName());
         try {
+            if (passphrase != null) {
+                encrypted.create(passphrase, volume.sizeBytes());
+            }
             if (volume.source() == null) {
                 extend(image, volume.sizeBytes());
                 LoopMounts.format(image, volume.fileSystemType());
@@ -171,7 +222,7 @@ public final class VolumeStore {
                 // The container may run as any user.
                 Files.setPosixFilePermissions(point, PosixFilePermissions.fromString("rwxrwxrwx"));
             } else {
-                restic.restoreImage(volume.source(), staged);
+                restic.restoreImage(volume.source(), root);
                 LoopMounts.mount(image, point);
                 LoopMounts.unmount(point);
                 if (Files.size(image) < volume.sizeBytes()) {
@@ -180,17 +231,26 @@ public final class VolumeStore {
                 }
             }
             LoopMounts.unmount(point);
+            if (passphrase != null) {
+                writeSize(staged.resolve(SIZE), Files.size(image));
+                encrypted.lock();
+            }
             DirectoryCheck.syncAll(staged);
             Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
             DirectoryCheck.sync(images);
             DirectoryCheck.sync(settings.directory());
         } finally {
             LoopMounts.unmount(point);
+            encrypted.lock();
             deleteTree(staged);
         }
     }
 
-    private static void extend(Path image, long bytes) throws IOException {
+    private static void writeSize(Path file, long bytes) throws IOException {
+        WholeFile.write(file, Long.toString(bytes).getBytes(StandardCharsets.UTF_8));
+    }
+
+    static void extend(Path image, long bytes) throws IOException {
         try (var file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(Math.max(bytes, file.length()));
             file.getFD().sync();
@@ -224,16 +284,38 @@ public final class VolumeStore {
         return size;
     }
 
-    void grow(VolumeKey key, long bytes) throws IOException, InterruptedException {
-        Path marker = image(key).resolveSibling(GROWING);
-        WholeFile.write(marker, Long.toString(requireSize(key)).getBytes(StandardCharsets.UTF_8));
-        extend(image(key), bytes);
+    void grow(DesiredVolume volume) throws IOException, InterruptedException {
+        VolumeKey key = volume.key();
+        Path marker = home(key).resolve(GROWING);
+        boolean isEncrypted = encrypted(key).exists();
+        if (isEncrypted) {
+            reserve(key, volume.passphrase(), volume.sizeBytes());
+        } else {
+            writeSize(marker, requireSize(key));
+        }
+        extend(image(key), volume.sizeBytes());
         LoopMounts.resize(image(key), mountPoint(key));
-        Files.delete(marker);
+        if (isEncrypted) {
+            writeSize(home(key).resolve(SIZE), volume.sizeBytes());
+        } else {
+            Files.delete(marker);
+        }
     }
 
-    void mount(VolumeKey key) throws IOException, InterruptedException {
+    /** Makes room for an encrypted volume and its copies, which may come to share no blocks. */
+    private void reserve(VolumeKey key, @Nullable VolumePassphrase passphrase, long bytes)
+            throws IOException, InterruptedException {
+        EncryptedDirectory encrypted = encrypted(key);
+        encrypted.unlock(passphrase);
+        encrypted.reserve(passphrase, bytes * (1 + list(encrypted.root().resolve(COPIES)).size()));
+    }
+
+    void mount(VolumeKey key, @Nullable VolumePassphrase passphrase)
+            throws IOException, InterruptedException {
         requireSize(key);
+        if (encrypted(key).exists()) {
+            encrypted(key).unlock(passphrase);
+        }
         LoopMounts.mount(image(key), directory("mounts").resolve(name(key)));
     }
 
@@ -241,19 +323,61 @@ public final class VolumeStore {
         LoopMounts.unmount(mountPoint(key));
     }
 
-    /** Writes a crash-consistent copy of the volume's image into a temporary directory. */
-    void copy(VolumeKey key, Path directory) throws IOException, InterruptedException {
-        requireSize(key);
+    /** Holds the copy of a volume for a job. That of an encrypted volume is encrypted with it. */
+    Path copyDirectory(VolumeKey key, String job) throws VolumeException {
+        return (encrypted(key).exists() ? encrypted(key).root() : settings.directory())
+                .resolve(COPIES)
+                .resolve(job);
+    }
+
+    /** The directories of all copies but those in locked volumes, named after their jobs. */
+    List<Path> copies() throws IOException {
+        var all = new ArrayList<>(list(path(COPIES)));
+        for (VolumeKey key : keys()) {
+            all.addAll(list(encrypted(key).root().resolve(COPIES)));
+        }
+        return all;
+    }
+
+    /**
+     * Makes a crash-consistent copy of a volume's image, once for a job, so that waiting, retries
+     * and restarts keep its point in time.
+     */
+    void copy(VolumeKey key, String job, @Nullable VolumePassphrase passphrase)
+            throws IOException, InterruptedException {
+        boolean isEncrypted = encrypted(key).exists();
+        if (isEncrypted) {
+            encrypted(key).unlock(passphrase);
+        }
+        Path directory = copyDirectory(key, job);
+        if (Files.exists(directory.resolve(IMAGE))) {
+            return;
+        }
+        long size = requireSize(key);
+        PrivateDirectory.ensure(directory.resolve("..").normalize());
+        Files.createDirectories(directory);
+        if (isEncrypted) {
+            reserve(key, passphrase, size);
+        }
+        Path partial = directory.resolve(IMAGE + ".partial");
+        try {
+            Files.deleteIfExists(partial);
+            copyImage(key, partial);
+            DirectoryCheck.syncAll(directory);
+            Files.move(partial, directory.resolve(IMAGE), StandardCopyOption.ATOMIC_MOVE);
+            DirectoryCheck.sync(directory);
+            DirectoryCheck.syncParent(directory);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private void copyImage(VolumeKey key, Path copy) throws IOException, InterruptedException {
         long used = 512 * Long.parseLong(Programs.run("stat", "--format=%b", image(key)));
         long needed = copyingBytes.addAndGet(used);
         try {
             boolean fits = freeBytes() >= needed + RESERVED_BYTES;
-            if (!LoopMounts.copy(
-                    image(key),
-                    mountPoint(key),
-                    directory.resolve(IMAGE),
-                    fits,
-                    settings.freezeLimit())) {
+            if (!LoopMounts.copy(image(key), mountPoint(key), copy, fits, settings.freezeLimit())) {
                 throw noSpace(needed);
             }
         } finally {
@@ -262,8 +386,8 @@ public final class VolumeStore {
     }
 
     void delete(VolumeKey key) throws IOException, InterruptedException {
-        unmount(key);
-        deleteTree(images.resolve(name(key)));
+        lock(key);
+        deleteTree(home(key));
     }
 
     /** Does not follow links, enter mounts, or depend on the encoding of names. */

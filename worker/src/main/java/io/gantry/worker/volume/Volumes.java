@@ -2,8 +2,11 @@ package io.gantry.worker.volume;
 
 import io.gantry.common.acs.AcsMessage.GantryVolumeMessage;
 import io.gantry.common.acs.AcsMessage.GantryVolumeStatusMessage;
+import io.gantry.common.model.HostGuarantee;
+import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.JobStatus;
 import io.gantry.common.volume.VolumeKey;
+import io.gantry.common.volume.VolumePassphrase;
 import io.gantry.common.volume.VolumeStatus;
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.efs.SharedDirectory;
@@ -16,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -75,8 +79,19 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
             @Nullable Path caFile,
             Supplier<AgentState> tasks,
             Consumer<GantryVolumeStatusMessage> reports) {
+        this(settings, shared, endpoints, caFile, tasks, reports, new Cryptsetup());
+    }
+
+    Volumes(
+            VolumeSettings settings,
+            SharedDirectory shared,
+            List<URI> endpoints,
+            @Nullable Path caFile,
+            Supplier<AgentState> tasks,
+            Consumer<GantryVolumeStatusMessage> reports,
+            BlockEncryption encryption) {
         this.reports = reports;
-        store = new VolumeStore(settings);
+        store = new VolumeStore(settings, encryption);
         attachments = new Attachments(tasks);
         var restic = new Restic(endpoints, caFile, store);
         volumes = new VolumeReconciler(store, restic, attachments, changes::release);
@@ -91,6 +106,9 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
         List<String> names = new ArrayList<>();
         if (hasContainerEngine && LoopMounts.obstacle() == null) {
             names.add(GantryVolumeMessage.CAPABILITY);
+            if (Cryptsetup.isAvailable()) {
+                names.add(HostGuarantee.VOLUME_ENCRYPTION.capability());
+            }
         }
         if (Executables.find("restic") != null) {
             names.add(GantryVolumeMessage.BACKUP_CAPABILITY);
@@ -176,14 +194,14 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
         try {
             long began = System.nanoTime();
             while (!areAvailable(keys, Duration.ofNanos(System.nanoTime() - began))
-                    || !attachments.attach(taskArn, keys.values())) {
+                    || !attachments.attach(taskArn, keys.values())
+                    || !mountAll(keys.values(), Duration.ofNanos(System.nanoTime() - began))) {
                 Thread.sleep(MOUNT_POLL);
                 if (attachments.volumesOf(taskArn).isEmpty()) {
                     throw new VolumeException("the task has stopped");
                 }
             }
             for (var volume : keys.entrySet()) {
-                store.locked(volume.getValue(), () -> store.mount(volume.getValue()));
                 points.put(volume.getKey(), store.mountPoint(volume.getValue()));
             }
             return points;
@@ -194,6 +212,31 @@ public final class Volumes implements TaskVolumes, AutoCloseable {
                     failure);
         } finally {
             changes.release();
+        }
+    }
+
+    /** False while a volume waits for its passphrase, as after a reboot until a node answers. */
+    private boolean mountAll(Collection<VolumeKey> keys, Duration waited)
+            throws IOException, InterruptedException {
+        GantryVolumeMessage latest = desired;
+        try {
+            for (VolumeKey key : keys) {
+                VolumePassphrase passphrase =
+                        (latest == null ? NOTHING : latest)
+                                .volumes().stream()
+                                        .filter(each -> each.key().equals(key))
+                                        .findFirst()
+                                        .map(DesiredVolume::passphrase)
+                                        .orElse(null);
+                store.locked(key, () -> store.mount(key, passphrase));
+            }
+            return true;
+        } catch (VolumeException failure) {
+            if (failure.retry() == VolumeException.Retry.ALWAYS
+                    && (latest == null || waited.compareTo(MAX_UNLISTED_TIME) < 0)) {
+                return false;
+            }
+            throw failure;
         }
     }
 

@@ -190,6 +190,20 @@ final class SnapshotsTest {
     }
 
     @Test
+    void filesThatAPowerCutHasTornFailNeitherASnapshotNorARestore() throws Exception {
+        volumeWithData(worker, "ext4", 1);
+        worker.run(SNAPSHOT, SUCCEEDED);
+        worker.close();
+        shell(
+                worker.data,
+                "find volumes/cache volumes/jobs -type f ! -name version -exec truncate -s 50 {} +; mkdir volumes/mounts/vol-1.1");
+        worker.restart();
+
+        worker.apply(from(worker.run(SNAPSHOT, SUCCEEDED), 512), AVAILABLE);
+        shell(worker.start("b", COPY), "sha256sum --check sum");
+    }
+
+    @Test
     void aFullStoreFailsTheSnapshot() throws Exception {
         volumeWithData(worker, "ext4", 1);
         store.full = true;
@@ -266,7 +280,9 @@ final class SnapshotsTest {
                         .toArray(VolumeJob[]::new);
         store.available = new CompletableFuture<>();
         worker.send(List.of(), jobs);
-        shell(worker.data, "until [ $(ls volumes/copies | wc -l) = 5 ]; do sleep 0.1; done");
+        shell(
+                worker.data,
+                "until [ $(ls volumes/copies/*/disk.img | wc -l) = 5 ]; do sleep 0.1; done");
         shell(data, "touch late");
         worker.restart();
         store.available.complete(null);

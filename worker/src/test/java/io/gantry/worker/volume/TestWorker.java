@@ -37,6 +37,8 @@ final class TestWorker implements AutoCloseable {
 
     final Path data;
     Duration freezeLimit = Duration.ofMinutes(1);
+    final BlockEncryption encryption =
+            Cryptsetup.isAvailable() ? new Cryptsetup() : new PlainLoopDevices();
     private final Path shared;
     private final List<URI> endpoints;
     private final BlockingQueue<GantryVolumeStatusMessage> reports = new LinkedBlockingQueue<>();
@@ -63,7 +65,8 @@ final class TestWorker implements AutoCloseable {
                         endpoints,
                         null,
                         () -> state,
-                        reports::add);
+                        reports::add,
+                        encryption);
     }
 
     void send(List<DesiredVolume> desired, VolumeJob... jobs) {
@@ -179,7 +182,7 @@ final class TestWorker implements AutoCloseable {
     public void close() throws IOException {
         volumes.close();
         try {
-            VolumeStore.unmountAll(data);
+            VolumeStore.unmountAll(data.resolve("volumes"), encryption);
         } catch (InterruptedException interrupted) {
             throw new IOException(interrupted);
         }

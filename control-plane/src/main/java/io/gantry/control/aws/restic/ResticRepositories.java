@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.volume.ResticRepository;
+import io.gantry.common.volume.VolumePassphrase;
 import io.gantry.common.wire.Hash;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
@@ -85,6 +86,37 @@ public record ResticRepositories(NodeContext node) {
      */
     public @Nullable ResticRepository access(
             View state, AccountRegion region, String name, WorkerId worker) {
+        String[] parts = secrets(state, region, name);
+        if (parts == null) {
+            return null;
+        }
+        String path = PATH_PREFIX + region.region() + '/' + region.account() + '/' + name + '/';
+        String user = worker.toString();
+        byte[] signature = Hash.hmac(parts[0].getBytes(US_ASCII), user);
+        return new ResticRepository(path, user, HexFormat.of().formatHex(signature), parts[1]);
+    }
+
+    /**
+     * The passphrase of the volume whose repository this is; null if there is no such repository. A
+     * worker cannot derive it from its {@link #access}.
+     *
+     * @throws KeyUnavailableException if this node does not have the key yet
+     */
+    public @Nullable VolumePassphrase volumePassphrase(
+            View state, AccountRegion region, String name) {
+        String[] parts = secrets(state, region, name);
+        // Stored volumes depend on this text, which is no worker's id.
+        return parts == null
+                ? null
+                : new VolumePassphrase(
+                        HexFormat.of()
+                                .formatHex(
+                                        Hash.hmac(
+                                                parts[0].getBytes(US_ASCII), "volume passphrase")));
+    }
+
+    /** The token, which never leaves the nodes, and restic's password. */
+    private String @Nullable [] secrets(View state, AccountRegion region, String name) {
         Value secret = state.get(EncryptedValues.TABLE, ResticState.secretId(name));
         if (secret == null) {
             return null;
@@ -93,11 +125,7 @@ public record ResticRepositories(NodeContext node) {
                 node.keyring()
                         .requireLocal(secret.fingerprint())
                         .decrypt(secret.ciphertext(), EncryptedValues.binding(region, secret.id()));
-        String[] parts = new String(plain, US_ASCII).split(":", -1);
-        String path = PATH_PREFIX + region.region() + '/' + region.account() + '/' + name + '/';
-        String user = worker.toString();
-        byte[] signature = Hash.hmac(parts[0].getBytes(US_ASCII), user);
-        return new ResticRepository(path, user, HexFormat.of().formatHex(signature), parts[1]);
+        return new String(plain, US_ASCII).split(":", -1);
     }
 
     static MessageDigest sha256() {

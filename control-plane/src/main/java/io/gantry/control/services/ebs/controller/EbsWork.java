@@ -14,6 +14,7 @@ import io.gantry.common.volume.ResticRepository;
 import io.gantry.common.volume.ResticSnapshot;
 import io.gantry.common.volume.VolumeJob;
 import io.gantry.common.volume.VolumeKey;
+import io.gantry.common.volume.VolumePassphrase;
 import io.gantry.common.volume.VolumeStatus;
 import io.gantry.control.aws.VolumeWork;
 import io.gantry.control.aws.restic.ResticRepositories;
@@ -58,7 +59,11 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
         for (VolumeCopy copy : EbsState.copiesOn(scope.state(), scope.worker()).toList()) {
             EbsVolume volume = current(scope, copy.key());
             if (volume != null) {
-                desired.add(desired(scope, copy, volume));
+                VolumePassphrase passphrase = passphrase(scope, copy.key(), volume);
+                // Until its repository exists, an encrypted volume is not listed.
+                if (passphrase != null || !volume.data().encrypted()) {
+                    desired.add(desired(scope, copy, volume, passphrase));
+                }
             } else if (copy.role() == VolumeCopy.Role.DELETING
                     && scope.home()
                     && !isBackedUp(scope, copy)) {
@@ -76,7 +81,11 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                 .anyMatch(snapshot -> copy.key().equals(snapshot.model().copy()));
     }
 
-    private DesiredVolume desired(VolumeWork.Scope scope, VolumeCopy copy, EbsVolume volume) {
+    private DesiredVolume desired(
+            VolumeWork.Scope scope,
+            VolumeCopy copy,
+            EbsVolume volume,
+            @Nullable VolumePassphrase passphrase) {
         EbsVolume.Data data = volume.data();
         boolean existed = data.status() == Status.READY || data.status() == Status.MISSING;
         return new DesiredVolume(
@@ -84,7 +93,16 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                 existed ? Intent.KEEP : Intent.CREATE,
                 volume.spec().size() * GIB,
                 Check.present(data.fileSystem(), copy),
-                data.source() == null ? null : located(scope, data.source()));
+                data.source() == null ? null : located(scope, data.source()),
+                passphrase);
+    }
+
+    /** Without a {@code volume}, the copy is a former one, which may be encrypted. */
+    private @Nullable VolumePassphrase passphrase(
+            VolumeWork.Scope scope, VolumeCopy.Key copy, @Nullable EbsVolume volume) {
+        return volume == null || volume.data().encrypted()
+                ? repositories.volumePassphrase(scope.state(), scope.region(), copy.volumeId())
+                : null;
     }
 
     @Override
@@ -101,10 +119,11 @@ public record EbsWork(ResticRepositories repositories) implements VolumeWork {
                     && (volume == null || volume.data().status() != Status.CREATING)) {
                 boolean isFinal =
                         volume != null && snapshot.id().equals(volume.use().finalSnapshotId());
-                jobs.add(
+                VolumeJob job =
                         isFinal
                                 ? VolumeJob.finalSnapshot(snapshot.id(), repository, keyOf(copy))
-                                : VolumeJob.snapshotVolume(snapshot.id(), repository, keyOf(copy)));
+                                : VolumeJob.snapshotVolume(snapshot.id(), repository, keyOf(copy));
+                jobs.add(job.withPassphrase(passphrase(scope, copy, volume)));
             }
         }
         assignedGarbage(scope)

@@ -70,6 +70,13 @@ public final class SnapshotStep implements RegionLoop.Step {
                                                         .toList())));
         var steps = new ArrayList<CompletableFuture<?>>();
         var missing = new TreeSet<String>();
+        // An encrypted volume's passphrase is derived from the secret of its repository.
+        VOLUMES.list(state, "")
+                .filter(
+                        row ->
+                                row.model().data().encrypted()
+                                        && state.get(ResticState.REPOSITORIES, row.id()) == null)
+                .forEach(row -> missing.add(row.id()));
         for (Resource<EbsSnapshot> row : SNAPSHOTS.list(state, "").toList()) {
             EbsSnapshot snapshot = row.model();
             if (snapshot.pending()

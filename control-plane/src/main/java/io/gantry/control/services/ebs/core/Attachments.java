@@ -25,8 +25,13 @@ public final class Attachments {
      * @param capacityGib the worker's space for volumes
      * @param sizeGib at least the volume's size
      * @param fileSystem for a volume that has none yet
+     * @param encrypts whether the worker can encrypt a new copy
      */
-    public record Target(WorkerId worker, long capacityGib, int sizeGib, String fileSystem) {}
+    public record Target(
+            WorkerId worker, long capacityGib, int sizeGib, String fileSystem, boolean encrypts) {}
+
+    /** From this feature level on, every node sends workers the passphrases of their volumes. */
+    private static final int ENCRYPTION_LEVEL = 3;
 
     private Attachments() {}
 
@@ -90,7 +95,10 @@ public final class Attachments {
                                 Volumes.copies(tx, volume).stream().map(VolumeCopy::key),
                                 Stream.of(next))
                         .toList(),
-                0);
+                0,
+                tx.level() >= ENCRYPTION_LEVEL
+                        && target.encrypts()
+                        && Boolean.TRUE.equals(volume.spec().encrypted()));
     }
 
     /** Records that a task runs on a copy, which therefore must never be created again. */

@@ -32,20 +32,27 @@ public record EbsVolume(
      * @param source what the current copy is restored from, until it is ready
      * @param copies the last is the current one
      * @param sizeGib as the worker last reported it
+     * @param encrypted whether the current copy is; the spec says only that this was asked for
      */
     public record Data(
             Status status,
             @Nullable String fileSystem,
             @Nullable SnapshotData source,
             List<VolumeCopy.Key> copies,
-            int sizeGib) {
+            int sizeGib,
+            boolean encrypted) {
         public Data {
             copies = List.copyOf(copies);
         }
 
         Data in(Status next, int reportedGib) {
             return new Data(
-                    next, fileSystem, next == Status.READY ? null : source, copies, reportedGib);
+                    next,
+                    fileSystem,
+                    next == Status.READY ? null : source,
+                    copies,
+                    reportedGib,
+                    encrypted);
         }
     }
 
@@ -80,7 +87,8 @@ public record EbsVolume(
                         from == null ? null : from.fileSystem(),
                         from == null ? null : from.data(),
                         List.of(),
-                        0),
+                        0,
+                        false),
                 new Use(null, null, 0, 0, null),
                 null);
     }

@@ -21,8 +21,10 @@ import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** A worker whose volumes and snapshots are strings. Each task appends "x" to its volume. */
 public final class FakeVolumeWorker implements Outbound {
@@ -42,11 +44,12 @@ public final class FakeVolumeWorker implements Outbound {
     private final Site site;
     private final Map<String, VolumeKey> running = new HashMap<>();
     private final Map<String, JobStatus> results = new HashMap<>();
+    private final Set<String> awaited = new HashSet<>();
     public GantryVolumeMessage desired = new GantryVolumeMessage(List.of(), List.of());
     private WorkerSession session;
 
     /** Registers and connects; with a capacity of 0 it offers no volumes. */
-    public FakeVolumeWorker(TestNode node, Site site, int capacityGib) {
+    public FakeVolumeWorker(TestNode node, Site site, int capacityGib, String... capabilities) {
         this.node = node;
         this.site = site;
         id = new WorkerId(7, ++site.ids);
@@ -67,6 +70,7 @@ public final class FakeVolumeWorker implements Outbound {
                             "gantry.ebs.capacity-gib",
                             "" + capacityGib));
         }
+        List.of(capabilities).forEach(name -> attributes.put(name, ""));
         node.submit(
                 new InstanceCommand.RegisterWorker(
                         id,
@@ -182,6 +186,12 @@ public final class FakeVolumeWorker implements Outbound {
         }
         var ebs = task.volumes().getFirst().ebsVolumeConfiguration();
         var key = new VolumeKey(ebs.volumeId(), ebs.gantryGeneration());
+        if (desired.volumes().stream().noneMatch(each -> each.key().equals(key))
+                && awaited.add(task.arn())) {
+            // A task may arrive before the message that lists its volume.
+            node.time.after(Duration.ofSeconds(2), () -> obey(task));
+            return;
+        }
         if (!disk.containsKey(key)) {
             observe(task.arn(), Status.STOPPED);
             return;

@@ -56,22 +56,21 @@ public final class HostGuarantees {
     }
 
     private boolean isMissing(HostGuarantee guarantee, Worker worker) {
-        return !worker.attributes().containsKey(guarantee.capability())
-                && isRequested(guarantee, worker);
-    }
-
-    private boolean isRequested(HostGuarantee guarantee, Worker worker) {
+        boolean capable = worker.attributes().containsKey(guarantee.capability());
         return switch (guarantee) {
-            case VOLUME_ENCRYPTION -> hasEncryptedVolume(worker);
+            case VOLUME_ENCRYPTION -> lacksVolumeEncryption(worker, capable);
             // Every Fargate task has a limit, 20 GiB by default.
-            case EPHEMERAL_STORAGE -> launchType.equals(Capacity.FARGATE);
+            case EPHEMERAL_STORAGE -> !capable && launchType.equals(Capacity.FARGATE);
             case TRAFFIC_ENCRYPTION ->
-                    footprint.network() != null && state.policy().encryptsTraffic();
+                    !capable && footprint.network() != null && state.policy().encryptsTraffic();
         };
     }
 
-    /** The volume decides, not the configuration: it may be a kept one, or come from a snapshot. */
-    private boolean hasEncryptedVolume(Worker worker) {
+    /**
+     * The volume decides, not the configuration: it may be a kept one, or come from a snapshot. A
+     * copy that was created unencrypted stays so, whatever its worker can do now.
+     */
+    private boolean lacksVolumeEncryption(Worker worker, boolean capable) {
         TaskVolume wanted = footprint.volume();
         if (wanted == null) {
             return false;
@@ -79,11 +78,16 @@ public final class HostGuarantees {
         View view = state.state();
         if (wanted.copy() == null) {
             VolumeSelector.Choice choice = new VolumeSelector(view, wanted).select(worker);
-            return choice != null && Boolean.TRUE.equals(choice.volume().spec().encrypted());
+            return choice != null
+                    && Boolean.TRUE.equals(choice.volume().spec().encrypted())
+                    && !(choice.pinned() == null ? capable : choice.volume().data().encrypted());
         }
         Resource<EbsVolume> row = VOLUMES.find(view, wanted.copy().volumeId());
-        return Boolean.TRUE.equals(
-                row == null ? wanted.configuration().encrypted() : row.model().spec().encrypted());
+        if (row == null || !wanted.copy().equals(row.model().copy())) {
+            return !capable && Boolean.TRUE.equals(wanted.configuration().encrypted());
+        }
+        return Boolean.TRUE.equals(row.model().spec().encrypted())
+                && !row.model().data().encrypted();
     }
 
     private static Reason reason(HostGuarantee guarantee) {

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.core.transition;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.InstallationIdentity;
@@ -57,7 +58,9 @@ final class VolumeEdits {
                                 worker.id(),
                                 InstanceHosts.capacityGib(worker),
                                 choice.sizeGib(),
-                                wanted.fileSystem()),
+                                wanted.fileSystem(),
+                                worker.attributes()
+                                        .containsKey(HostGuarantee.VOLUME_ENCRYPTION.capability())),
                         new EbsVolume.Attachment(task, worker.instanceId(), deleted),
                         service == null ? null : service.toString()),
                 deleted);

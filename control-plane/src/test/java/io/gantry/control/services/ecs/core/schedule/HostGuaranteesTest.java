@@ -59,7 +59,14 @@ class HostGuaranteesTest {
     }
 
     @Test
+    void noVolumeIsEncryptedUntilAllNodesCanSendItsPassphrase() {
+        assertThat(attributesOfTaskOn(encrypting, withVolume(true)))
+                .containsExactly("gantry.not-enforced.volume-encryption");
+    }
+
+    @Test
     void aTaskRunsWithoutAGuaranteeAndSaysSo() {
+        lab.apply(new Command.RaiseLevel(3));
         assertThat(attributesOfTaskOn(plain, withVolume(true)))
                 .containsExactly("gantry.not-enforced.volume-encryption");
         assertThat(attributesOfTaskOn(plain, withVolume(false))).isEmpty();
