@@ -1,5 +1,7 @@
 package io.gantry.worker;
 
+import io.gantry.common.doctor.Finding;
+import io.gantry.common.doctor.HostCheck;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.LocalTask;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Wires the host checks of a worker, and owns their threads. */
@@ -38,7 +41,11 @@ public final class WorkerChecks implements AutoCloseable {
         rounds =
                 new CheckRounds(
                         new CheckRounds.Parts(
-                                checks::cheap,
+                                () ->
+                                        Stream.concat(
+                                                        checks.cheap().stream(),
+                                                        networkFindings(networks))
+                                                .toList(),
                                 checks::costly,
                                 checks::apiProbes,
                                 () -> namespaces(logic, networks, agentId),
@@ -68,6 +75,17 @@ public final class WorkerChecks implements AutoCloseable {
                 engine,
                 List.of(config.dataDirectory().toAbsolutePath(), config.volumes().directory()),
                 nodes);
+    }
+
+    /** Each of their sentences ends with a colon and the fix. */
+    private static Stream<Finding> networkFindings(@Nullable VpcNetworks networks) {
+        return (networks == null ? List.<String>of() : networks.findings())
+                .stream()
+                        .map(
+                                sentence ->
+                                        HostCheck.NETWORK.warning(
+                                                sentence.replaceFirst("(?s)(.*): .*", "$1"),
+                                                sentence.replaceFirst("(?s).*: ", "")));
     }
 
     private static Map<String, Path> namespaces(

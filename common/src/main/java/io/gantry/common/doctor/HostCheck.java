@@ -20,6 +20,8 @@ public enum HostCheck {
     TUNNEL,
     VRRP,
     CREDENTIALS,
+    /** What the worker finds while it keeps its networks in place, and cannot repair. */
+    NETWORK,
     GUARANTEES;
 
     public String id() {

@@ -92,6 +92,7 @@ public final class Findings {
     private void addPassed(Machine machine) {
         if (machine.host().isEmpty()) {
             pass(machine.id(), HostCheck.GUARANTEES);
+            pass(machine.id(), HostCheck.NETWORK);
         }
         for (Probe probe : machine.report().passed()) {
             for (Subject subject : receivers(machine, probe)) {

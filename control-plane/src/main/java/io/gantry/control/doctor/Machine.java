@@ -40,9 +40,7 @@ public record Machine(
                             || ProbePlanner.hasTunnel(row))) {
                 findings.add(
                         HostCheck.GUARANTEES.warning(
-                                guarantee.description() + " is not enforced",
-                                "give the host what %s needs, and restart the worker; the nodes' setting %s keeps tasks off it until then"
-                                        .formatted(guarantee.id(), HostGuarantee.SETTING)));
+                                guarantee.description() + " is not enforced", remedy(guarantee)));
             }
         }
         String id = row.id().toString();
@@ -53,5 +51,18 @@ public record Machine(
                 0,
                 report,
                 findings);
+    }
+
+    private static String remedy(HostGuarantee guarantee) {
+        String needed =
+                switch (guarantee) {
+                    case VOLUME_ENCRYPTION ->
+                            "a container engine, cryptsetup-bin, xfsprogs and a kernel with dm-crypt";
+                    case EPHEMERAL_STORAGE -> "a container engine on the same machine";
+                    case TRAFFIC_ENCRYPTION ->
+                            "wireguard-tools and a kernel with WireGuard and IPv6";
+                };
+        return "restart the worker as root, with %s; to keep tasks that ask for it off such workers, add %s to the nodes' %s"
+                .formatted(needed, guarantee.id(), HostGuarantee.SETTING);
     }
 }

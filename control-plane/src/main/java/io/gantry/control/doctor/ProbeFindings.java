@@ -48,7 +48,7 @@ final class ProbeFindings {
                                     "the worker's metadata-port, by default TCP 51679, from the devices docker0, podman0 and gvpc*"));
             case VXLAN, WIREGUARD ->
                     check.error(
-                            "UDP %d (%s) from %s does not arrive, so awsvpc tasks cannot be reached"
+                            "UDP %d (%s) from %s does not arrive, and awsvpc traffic needs it"
                                     .formatted(
                                             port,
                                             kind == Probe.Kind.VXLAN ? "VXLAN" : "WireGuard",

@@ -9,7 +9,9 @@ import io.gantry.worker.docker.EngineChecks;
 import io.gantry.worker.docker.UsualEngine;
 import io.gantry.worker.linux.Syscalls;
 import io.gantry.worker.network.NetworkSettings;
+import io.gantry.worker.network.WireGuardIdentity;
 import io.gantry.worker.runtime.Executables;
+import io.gantry.worker.volume.Cryptsetup;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,6 +63,8 @@ public record HostChecks(
         if (root) {
             findings.addAll(networks ? kernel().network(severity) : List.of());
             findings.addAll(kernel().devices());
+            findings.addAll(
+                    kernel().encryption(WireGuardIdentity::obstacle, Cryptsetup::isAvailable));
         } else {
             findings.add(
                     HostCheck.KERNEL.warning(

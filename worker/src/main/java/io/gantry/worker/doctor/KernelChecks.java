@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,14 +37,7 @@ record KernelChecks(Path root, Function<String, @Nullable Path> programs) {
                         inNamespace(
                                 new Feature("VXLAN", "vxlan", emulated, severity),
                                 "ip",
-                                "link add probe type vxlan id 1 dstport 4789"),
-                        inNamespace(
-                                Feature.optional(
-                                        "WireGuard",
-                                        "wireguard",
-                                        "traffic between workers is not encrypted"),
-                                "ip",
-                                "link add probe type wireguard"))
+                                "link add probe type vxlan id 1 dstport 4789"))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -58,13 +53,35 @@ record KernelChecks(Path root, Function<String, @Nullable Path> programs) {
                                         "FUSE",
                                         "fuse",
                                         "the PosixUser of EFS access points does not work"),
-                                "dev/fuse"),
-                        device(
-                                Feature.optional(
-                                        "dm-crypt", "dm-crypt", "EBS volumes are not encrypted"),
-                                "dev/mapper/control"))
+                                "dev/fuse"))
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /**
+     * Asks the worker's own detection, which also fails for the programs that {@link ToolChecks}
+     * names.
+     */
+    List<Finding> encryption(
+            Supplier<@Nullable String> wireGuardObstacle, BooleanSupplier dmCrypt) {
+        var findings = new ArrayList<Finding>();
+        String obstacle = programs.apply("wg") == null ? null : wireGuardObstacle.get();
+        if (obstacle != null) {
+            findings.addAll(
+                    Feature.optional(
+                                    "WireGuard",
+                                    "wireguard",
+                                    "traffic between workers is not encrypted")
+                            .missing(obstacle));
+        }
+        if (programs.apply("cryptsetup") != null
+                && programs.apply("mkfs.xfs") != null
+                && !dmCrypt.getAsBoolean()) {
+            findings.addAll(
+                    Feature.optional("dm-crypt", "dm-crypt", "EBS volumes are not encrypted")
+                            .missing("no module, or no /dev/mapper/control"));
+        }
+        return findings;
     }
 
     private record Feature(String name, String module, String consequence, Severity severity) {

@@ -55,7 +55,9 @@ final class HostMonitor {
                                             "this machine and %s both hold the balancer address %s: admit VRRP (IP protocol 112 to 224.0.0.178) between the workers, or free the address"
                                                     .formatted(mac, address)));
         } catch (IOException failure) {
-            found.add("the host's rules and routes cannot be checked: " + failure.getMessage());
+            found.add(
+                    "the host's rules and routes cannot be checked (%s): see the worker's log"
+                            .formatted(failure.getMessage()));
         }
         reconcile.run();
         found.stream()

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** LUKS2 on dm-crypt. Passphrases travel through a pipe. */
-final class Cryptsetup implements BlockEncryption {
+public final class Cryptsetup implements BlockEncryption {
     private static final Path DEVICES = Path.of("/dev/mapper");
 
     /** Whether the programs and the kernel's module are there; loads the module. */
-    static boolean isAvailable() {
+    public static boolean isAvailable() {
         try {
             return Executables.find("cryptsetup") != null
                     && Executables.find("mkfs.xfs") != null

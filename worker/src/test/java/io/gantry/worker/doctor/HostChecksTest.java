@@ -86,9 +86,9 @@ final class HostChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"dev/loop-control, loop", "dev/fuse, fuse", "dev/mapper/control, dm-crypt"})
+    @CsvSource({"dev/loop-control, loop", "dev/fuse, fuse"})
     void aMissingDeviceIsNamedWithItsModule(String device, String module) throws IOException {
-        for (String each : List.of("dev/loop-control", "dev/fuse", "dev/mapper/control")) {
+        for (String each : List.of("dev/loop-control", "dev/fuse")) {
             file(each, "");
         }
         Files.delete(root.resolve(device));
@@ -98,7 +98,7 @@ final class HostChecksTest {
 
     /** The programs answer as they do on a kernel without the feature. Needs root. */
     @ParameterizedTest
-    @CsvSource({"vxlan, VXLAN", "table, nftables", "wireguard, WireGuard"})
+    @CsvSource({"vxlan, VXLAN", "table, nftables"})
     void aFeatureThatTheKernelRejectsIsNamed(String word, String feature) throws IOException {
         Path tool =
                 program(
@@ -108,6 +108,17 @@ final class HostChecksTest {
         assertThat(only(new KernelChecks(root, _ -> tool).network(Severity.ERROR)).message())
                 .startsWith("the kernel does not offer " + feature)
                 .endsWith("(Not supported)");
+    }
+
+    @Test
+    void encryptionThatTheWorkerCannotUseIsNamedUnlessItsProgramsAreMissing() {
+        var installed = new KernelChecks(root, root::resolve);
+        assertThat(only(installed.encryption(() -> "no IPv6", () -> true)).message())
+                .contains("WireGuard", "no IPv6");
+        assertThat(only(installed.encryption(() -> null, () -> false)).remedy())
+                .contains("modprobe dm-crypt");
+        assertThat(new KernelChecks(root, _ -> null).encryption(() -> "no wg", () -> false))
+                .isEmpty();
     }
 
     @Test

@@ -56,12 +56,15 @@ public final class ProbePlanner {
     }
 
     private final Map<WorkerId, Set<Probe>> plans = new HashMap<>();
+    private final boolean encrypted;
 
-    private ProbePlanner() {}
+    private ProbePlanner(boolean encrypted) {
+        this.encrypted = encrypted;
+    }
 
     /** The probes that each worker sends or expects. Workers of different accounts never meet. */
     static Map<WorkerId, List<Probe>> plan(State root) {
-        var planner = new ProbePlanner();
+        var planner = new ProbePlanner(root.policy().encryptsTraffic());
         root.everywhere()
                 .forEach(
                         region -> {
@@ -99,12 +102,12 @@ public final class ProbePlanner {
     }
 
     private void addTunnel(Endpoint from, Endpoint to) {
-        for (Endpoint end : List.of(from, to)) {
-            add(end, new Probe(Kind.VXLAN, from.address(), to.address(), to.port()));
-            if (from.encrypts() && to.encrypts()) {
-                add(end, new Probe(Kind.WIREGUARD, from.address(), to.address(), to.port() + 1));
-            }
-        }
+        Probe probe =
+                encrypted && from.encrypts() && to.encrypts()
+                        ? new Probe(Kind.WIREGUARD, from.address(), to.address(), to.port() + 1)
+                        : new Probe(Kind.VXLAN, from.address(), to.address(), to.port());
+        add(from, probe);
+        add(to, probe);
     }
 
     private void addVrrp(List<Endpoint> workers) {

@@ -8,6 +8,7 @@ import io.gantry.common.doctor.CheckReport;
 import io.gantry.common.doctor.Probe;
 import io.gantry.common.doctor.Probe.Kind;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.Command.SetPolicy;
 import io.gantry.control.services.ecs.core.Lab;
 import java.time.Duration;
 import java.util.List;
@@ -46,11 +47,11 @@ final class WorkerReportsTest {
         var all = workers.stream().map(worker -> report(worker)).toList();
         for (int index = 0; index < all.size(); index++) {
             String own = "10.0.0." + (index + 1);
-            assertThat(all.get(index)).hasSize(10);
+            assertThat(all.get(index)).hasSize(6);
             assertThat(all.get(index))
                     .filteredOn(probe -> probe.to().equals(own))
                     .extracting(Probe::port)
-                    .containsExactlyInAnyOrder(8703, 8703, 8704, 8704);
+                    .containsExactlyInAnyOrder(8703, 8703);
         }
         assertThat(
                         all.stream()
@@ -58,6 +59,18 @@ final class WorkerReportsTest {
                                 .filter(probe -> probe.kind() == Kind.VRRP)
                                 .distinct())
                 .hasSize(2);
+    }
+
+    @Test
+    void workersThatEncryptProbeWireGuardInstead() {
+        WorkerId own = worker("10.0.0.1:8703");
+        worker("10.0.0.2:9000");
+        lab.apply(new SetPolicy(lab.state().state().policy().withTrafficEncryption(true)));
+        assertThat(report(own))
+                .filteredOn(probe -> probe.kind() != Kind.VRRP)
+                .containsExactlyInAnyOrder(
+                        new Probe(Kind.WIREGUARD, "10.0.0.1", "10.0.0.2", 9001),
+                        new Probe(Kind.WIREGUARD, "10.0.0.2", "10.0.0.1", 8704));
     }
 
     @Test
