@@ -43,6 +43,7 @@ require_engine() {
     require_commands busybox:busybox-static ip:iproute2 nft:nftables conntrack:conntrack iptables:iptables
     require_commands keepalived:keepalived dig:dnsutils
     require_commands restic:restic mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs
+    require_commands bindfs:bindfs fusermount:fuse3
 }
 
 stop_dockerd() {

@@ -12,12 +12,14 @@ import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.model.FileSystemMount;
+import io.gantry.worker.efs.PosixUserMounts;
 import io.gantry.worker.runtime.ContainerNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What of the machine and of the task's volumes a container sees in its file system. */
@@ -101,8 +103,19 @@ final class MountPlan {
                                 .withReadOnly(
                                         efs.readOnly() || Boolean.TRUE.equals(point.readOnly())));
                 host.withMounts(mounts);
+                if (efs.user() != null && PosixUserMounts.obstacle() != null) {
+                    addGroups(efs.user(), host);
+                }
             }
         }
+    }
+
+    private static void addGroups(FileSystemMount.PosixUser user, HostConfig host) {
+        var groups =
+                new TreeSet<>(Objects.requireNonNullElse(host.getGroupAdd(), List.<String>of()));
+        groups.add(Long.toString(user.gid()));
+        user.secondaryGids().forEach(gid -> groups.add(gid.toString()));
+        host.withGroupAdd(List.copyOf(groups));
     }
 
     private static @Nullable FileSystemMount fileSystemMount(

@@ -1,8 +1,11 @@
 package io.gantry.worker.efs;
 
+import io.gantry.common.acs.AcsContainer;
+import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.model.FileSystemMount;
+import io.gantry.common.model.FileSystemMount.PosixUser;
 import io.gantry.worker.linux.Syscalls;
 import io.gantry.worker.runtime.NamedFailureException;
 import java.io.IOException;
@@ -24,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +65,9 @@ public final class EfsMounts {
                 continue;
             }
             Path mountPoint = MOUNT_POINTS.resolve(prefix(task) + index);
-            var work = new FutureTask<>(() -> mount(mount, mountPoint));
+            var work =
+                    new FutureTask<>(
+                            () -> mount(mount, mountPoint, userToEnforce(task, volume, mount)));
             // A file system that hangs would block the carrier of a virtual thread.
             Thread.ofPlatform().daemon().name("efs-mount").start(work);
             try {
@@ -91,7 +97,83 @@ public final class EfsMounts {
                 cause);
     }
 
-    private Path mount(FileSystemMount mount, Path mountPoint) throws IOException {
+    /** Null also if the containers are that user already, and so keep native speed and locks. */
+    private static @Nullable PosixUser userToEnforce(
+            AcsTask task, AcsVolume volume, FileSystemMount mount) {
+        PosixUser user = mount.user();
+        if (user == null
+                || task.containers().stream()
+                        .filter(each -> mayUse(each, volume))
+                        .allMatch(each -> runsAs(each, user))) {
+            return null;
+        }
+        String obstacle = PosixUserMounts.obstacle();
+        if (obstacle == null) {
+            return user;
+        }
+        log.atWarn()
+                .addKeyValue("task", task.arn())
+                .addKeyValue("cause", obstacle)
+                .log(
+                        "the PosixUser of an EFS access point is not enforced; containers only get its groups");
+        return null;
+    }
+
+    private static boolean mayUse(AcsContainer container, AcsVolume volume) {
+        return !container.volumesFrom().isEmpty()
+                || container.mountPoints().stream()
+                        .anyMatch(point -> volume.name().equals(point.sourceVolume()));
+    }
+
+    private static boolean runsAs(AcsContainer container, PosixUser user) {
+        AcsContainer.DockerConfig docker = container.dockerConfig();
+        // Root can change to any other user.
+        return user.uid() != 0
+                && user.secondaryGids().isEmpty()
+                && docker != null
+                && docker.config() != null
+                && AcsJson.mapper()
+                        .readTree(docker.config())
+                        .path("User")
+                        .asString("")
+                        .equals(user.uid() + ":" + user.gid());
+    }
+
+    private Path mount(FileSystemMount mount, Path mountPoint, @Nullable PosixUser user)
+            throws IOException {
+        Path source;
+        try {
+            source = bind(mount, mountPoint);
+        } catch (IOException failure) {
+            if (reason(failure).matches(".*(Permission denied|Operation not permitted)")
+                    && shared.isNfs()) {
+                throw new IOException(
+                        reason(failure)
+                                + "; the NFS server must export efs-dir with no_root_squash, to a worker that runs as root",
+                        failure);
+            }
+            throw failure;
+        }
+        if (user == null) {
+            return source;
+        }
+        Path root = Path.of(mountPoint + "-user");
+        if (!isMounted(PosixUserMounts.view(root))) {
+            // An earlier attempt may have got halfway.
+            remove(root);
+            createMountPoint(root);
+            PosixUserMounts.mount(source, root, user);
+        }
+        return PosixUserMounts.view(root);
+    }
+
+    private static void createMountPoint(Path path) throws IOException {
+        Files.createDirectories(
+                path,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    private Path bind(FileSystemMount mount, Path mountPoint) throws IOException {
         Path root = shared.create(mount.fileSystem());
         if (mount.path().isEmpty()) {
             return root;
@@ -102,10 +184,7 @@ public final class EfsMounts {
         }
         if (!isMounted(mountPoint)) {
             try (var directory = OpenDirectory.open(root, mount.path(), mount.creation())) {
-                Files.createDirectories(
-                        mountPoint,
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwx------")));
+                createMountPoint(mountPoint);
                 Syscalls.bind(directory.path(), mountPoint);
             }
         }

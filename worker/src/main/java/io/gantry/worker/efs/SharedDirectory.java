@@ -20,6 +20,10 @@ public record SharedDirectory(@Nullable Path root) {
         return root != null && Files.exists(root.resolve(FileSystemKey.MARKER));
     }
 
+    boolean isNfs() throws IOException {
+        return root != null && Files.getFileStore(root).type().startsWith("nfs");
+    }
+
     /**
      * The root directory of a file system; it does not exist before its first use.
      *

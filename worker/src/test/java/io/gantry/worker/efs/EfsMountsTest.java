@@ -3,6 +3,7 @@ package io.gantry.worker.efs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.model.FileSystemKey;
@@ -156,5 +157,97 @@ final class EfsMountsTest {
         shared.delete(KEY);
         assertThat(root).doesNotExist();
         assertThat(other.resolve("owner")).exists();
+    }
+
+    private static AcsTask withAccessPoint(String containerUser, Long... secondaryGids) {
+        var user = new FileSystemMount.PosixUser(1001, 1002, List.of(secondaryGids));
+        var mount =
+                new FileSystemMount(
+                        KEY, List.of("app"), new Creation(1001, 1002, 0750), false, user);
+        return task("t", null)
+                .withVolumes(List.of(AcsVolume.efs("data", mount)))
+                .withContainers(
+                        List.of(
+                                AcsContainer.of("app", "image")
+                                        .mountPoints(
+                                                List.of(
+                                                        new AcsContainer.MountPoint(
+                                                                "data", "/data", false)))
+                                        .dockerConfig(
+                                                new AcsContainer.DockerConfig(
+                                                        "1.19",
+                                                        "{\"User\":\"" + containerUser + "\"}",
+                                                        null))
+                                        .build()));
+    }
+
+    private static boolean succeeds(int uid, Path directory, String script) throws Exception {
+        return new ProcessBuilder(
+                                "setpriv",
+                                "--reuid=" + uid,
+                                "--regid=" + uid,
+                                "--clear-groups",
+                                "sh",
+                                "-ec",
+                                script)
+                        .directory(directory.toFile())
+                        .start()
+                        .waitFor()
+                == 0;
+    }
+
+    @Test
+    void everyOperationIsThatOfTheAccessPointsUser() throws Exception {
+        AcsTask task = withAccessPoint("33", 77L);
+        Path source = mounts.mount(task).get("data");
+        Path app = root.resolve("app");
+        assertThat(succeeds(0, app, "mkdir -m 700 private; mkdir -m 770 group; chgrp 77 group"))
+                .isTrue();
+
+        assertThat(
+                        succeeds(
+                                33,
+                                source,
+                                "echo a >user; chmod 600 user; echo b >>user; touch group/file"))
+                .isTrue();
+        assertThat(succeeds(0, source, "touch root")).isTrue();
+        assertThat(succeeds(0, source, "touch private/file")).isFalse();
+        assertThat(succeeds(0, source, "chown 0 user")).isFalse();
+        assertThat(
+                        succeeds(
+                                33,
+                                source,
+                                "flock user sh -c 'touch held; until [ -e done ]; do sleep 0.1; done' >/dev/null 2>&1 & until [ -e held ]; do sleep 0.1; done"))
+                .isTrue();
+        assertThat(succeeds(0, app, "trap 'touch done' EXIT; flock -n user true")).isFalse();
+
+        assertThat(app.resolve("user")).hasContent("a\nb");
+        for (String name : List.of("user", "root", "group/file")) {
+            assertThat(Files.readAttributes(app.resolve(name), "unix:uid,gid"))
+                    .isEqualTo(Map.of("uid", 1001, "gid", 1002));
+        }
+        assertThat(succeeds(0, app, "flock user true")).isTrue();
+        assertThat(mounts.mount(task)).containsEntry("data", source);
+        mounts.unmount(task);
+        assertThat(source.getParent()).doesNotExist();
+    }
+
+    @Test
+    void aLinkThatReplacesAWorkingDirectoryLeadsBindfsNowhere() throws Exception {
+        Path source = mounts.mount(withAccessPoint("0")).get("data");
+        Path app = root.resolve("app");
+        assertThat(
+                        succeeds(
+                                0,
+                                source,
+                                "mkdir d; cd d; rmdir %1$s/d; ln -s /etc %1$s/d; ! cat passwd"
+                                        .formatted(app)))
+                .isTrue();
+    }
+
+    @Test
+    void aContainerThatIsTheUserAlreadyGetsTheDirectoryItself() throws Exception {
+        Path source = mounts.mount(withAccessPoint("1001:1002")).get("data");
+        assertThat(Files.isSameFile(source, root.resolve("app"))).isTrue();
     }
 }
