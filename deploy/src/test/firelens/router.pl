@@ -24,17 +24,25 @@ sub value {
     return { map { value() } 1 .. 2 * ($format & 15) } if $format >> 4 == 8;
     return [ map { value() } 1 .. ($format & 15) ] if $format >> 4 == 9;
     return take($format & 31) if $format >> 5 == 5;
-    return take(unpack 'N', take(4)) if $format == 0xdb;
+    return take(unpack 'N', take(4)) if $format == 0xdb || $format == 0xc6;
     return unpack('x N', take(9)) if $format == 0xd7;
     die "unexpected format $format";
 }
 
+# As if its buffer were full, it reads the first batch and drops it.
+my $full = 1;
 while (accept(my $client, $server)) {
     $bytes = do { local $/; <$client> };
-    while (length $bytes) {
-        my ($tag, $seconds, $record) = @{ value() };
-        die "wrong time $seconds" if abs(time - $seconds) > 600;
-        print "record $tag $record->{source} $record->{log}\n";
+    unless ($full) {
+        my ($tag, $entries, $options) = @{ value() };
+        $bytes = $entries;
+        while (length $bytes) {
+            my ($seconds, $record) = @{ value() };
+            die "wrong time $seconds" if abs(time - $seconds) > 600;
+            print "record $tag $record->{source} $record->{log}\n";
+        }
+        syswrite($client, pack('C C a3 C C/a', 0x81, 0xa3, 'ack', 0xd9, $options->{chunk}));
     }
+    $full = 0;
     close $client;
 }

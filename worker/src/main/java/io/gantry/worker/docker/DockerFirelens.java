@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class DockerFirelens {
     private static final String SOURCE_LABEL = "io.gantry.firelens-source";
     private static final String ROUTER_LABEL = "io.gantry.firelens-router";
+    private static final String ACK_LABEL = "io.gantry.firelens-acknowledged";
     private static final Duration MAX_STOP_DELAY = Duration.ofSeconds(30);
 
     private final DockerClient client;
@@ -161,6 +162,7 @@ final class DockerFirelens {
         Map<String, String> labels = new HashMap<>(Objects.requireNonNull(command.getLabels()));
         labels.put(SOURCE_LABEL, String.valueOf(firelens.isSource(container.name())));
         labels.put(ROUTER_LABEL, String.valueOf(container.firelensConfiguration() != null));
+        labels.put(ACK_LABEL, String.valueOf(firelens.options().isFluentBit()));
         command.withLabels(labels);
         if (container.firelensConfiguration() == null) {
             return;
@@ -205,7 +207,8 @@ final class DockerFirelens {
                     found.key(),
                     directory(found.key().taskArn()),
                     found.runtimeId(),
-                    seen.getName());
+                    seen.getName(),
+                    Boolean.parseBoolean(labels.get(ACK_LABEL)));
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns a container's output into messages of the forward protocol, with the fields that Docker's
@@ -22,8 +23,14 @@ final class ForwardBatch {
     /** A line is split at the first end of a chunk past this size. */
     private static final int MAX_LINE_BYTES = 256 << 10;
 
+    private static final int PADDING_BYTES = 32 << 10;
+
     // The MessagePack formats that a message needs.
+    private static final int EMPTY_ARRAY = 0x90;
     private static final int ARRAY_OF_3 = 0x93;
+    private static final int ARRAY_OF_2 = 0x92;
+    private static final int MAP_OF_1 = 0x81;
+    private static final byte BIN32 = (byte) 0xc6;
     private static final int MAP_OF_4 = 0x84;
     private static final int FIXSTR = 0xa0;
     private static final int MAX_FIXSTR_BYTES = 31;
@@ -72,8 +79,7 @@ final class ForwardBatch {
     }
 
     private void emit(Chunk last, StringBuilder line) {
-        messages.write(ARRAY_OF_3);
-        string(origin.tag());
+        messages.write(ARRAY_OF_2);
         messages.writeBytes(
                 ByteBuffer.allocate(Short.BYTES + 2 * Integer.BYTES)
                         .putShort(EVENT_TIME)
@@ -113,8 +119,36 @@ final class ForwardBatch {
         return messages.size();
     }
 
-    /** Removes and returns the messages so far. */
-    byte[] take() {
+    /**
+     * Removes the entries so far, and returns them as one PackedForward message: only in that mode
+     * does Fluent Bit withhold its acknowledgement from what it drops while its buffer is full.
+     *
+     * @param chunkId what the router acknowledges; null for one that cannot
+     */
+    byte[] take(@Nullable String chunkId) {
+        byte[] entries = drain();
+        messages.write(chunkId == null ? ARRAY_OF_2 : ARRAY_OF_3);
+        string(origin.tag());
+        messages.writeBytes(
+                ByteBuffer.allocate(1 + Integer.BYTES).put(BIN32).putInt(entries.length).array());
+        messages.writeBytes(entries);
+        if (chunkId == null) {
+            // A message without entries, larger than one read of Fluentd. It stays unread if
+            // Fluentd
+            // rejects the first and closes the connection, which the kernel then resets.
+            messages.write(ARRAY_OF_3);
+            string(origin.tag());
+            messages.write(EMPTY_ARRAY);
+            messages.write(MAP_OF_1);
+            field("padding", " ".repeat(PADDING_BYTES));
+        } else {
+            messages.write(MAP_OF_1);
+            field("chunk", chunkId);
+        }
+        return drain();
+    }
+
+    private byte[] drain() {
         byte[] bytes = messages.toByteArray();
         messages.reset();
         return bytes;

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,7 @@ final class Forwarder {
     private final ForwardBatch.Origin origin;
     private final Path socket;
     private final Path checkpoint;
+    private final boolean acknowledged;
 
     /** What the router has received. */
     record Checkpoint(Map<Output, OutputReader.Position> positions) {}
@@ -34,7 +36,13 @@ final class Forwarder {
         void run() throws IOException, InterruptedException;
     }
 
-    Forwarder(ContainerStreams streams, ForwardBatch.Origin origin, Path socket, Path checkpoint) {
+    Forwarder(
+            ContainerStreams streams,
+            ForwardBatch.Origin origin,
+            Path socket,
+            Path checkpoint,
+            boolean acknowledged) {
+        this.acknowledged = acknowledged;
         this.streams = streams;
         this.origin = origin;
         this.socket = socket;
@@ -56,11 +64,12 @@ final class Forwarder {
         try (OutputReader reader = streams.output(origin.containerId(), from)) {
             while (!reader.ended()) {
                 fill(batch, reader);
-                byte[] messages = batch.take();
-                if (messages.length > 0) {
+                if (batch.size() > 0) {
+                    String chunkId = acknowledged ? UUID.randomUUID().toString() : null;
+                    byte[] messages = batch.take(chunkId);
                     retry(
-                            "cannot reach the log router, retrying",
-                            () -> RouterSocket.send(socket, messages));
+                            "cannot deliver to the log router, retrying",
+                            () -> RouterSocket.send(socket, messages, chunkId));
                     byte[] saved =
                             AcsJson.mapper().writeValueAsBytes(new Checkpoint(batch.positions()));
                     retry(

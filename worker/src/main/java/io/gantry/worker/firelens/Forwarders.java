@@ -26,7 +26,11 @@ public final class Forwarders {
 
     /** Forwards until the container exits; called each time it starts or is adopted. */
     public void forward(
-            ContainerKey key, RouterDirectory directory, String containerId, String engineName) {
+            ContainerKey key,
+            RouterDirectory directory,
+            String containerId,
+            String engineName,
+            boolean acknowledged) {
         var origin =
                 new ForwardBatch.Origin(
                         RouterConfig.tag(key.containerName(), directory.taskId()),
@@ -34,7 +38,11 @@ public final class Forwarders {
                         engineName);
         var forwarder =
                 new Forwarder(
-                        streams, origin, directory.socket(), directory.checkpoint(containerId));
+                        streams,
+                        origin,
+                        directory.socket(),
+                        directory.checkpoint(containerId),
+                        acknowledged);
         threads.compute(
                 key,
                 (_, previous) ->

@@ -2,29 +2,36 @@ package io.gantry.worker.firelens;
 
 import io.gantry.worker.linux.Syscalls;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** Sends to the socket of a log router, in a directory that the router can change at any time. */
 final class RouterSocket {
+    private static final int MAX_REPLY_BYTES = 1_024;
     private static final int FILE_TYPE_BITS = 0xf000;
     private static final int SOCKET_TYPE = 0xc000;
 
     private RouterSocket() {}
 
     /**
-     * Returns once the router has read everything and closed the connection. Fluentd's Unix input
-     * has no other acknowledgement.
+     * Returns once the router has read everything and acknowledged it.
+     *
+     * @param chunkId null for Fluentd's Unix input, which only closes the connection
      */
-    static void send(Path socket, byte[] messages) throws IOException {
+    static void send(Path socket, byte[] messages, @Nullable String chunkId) throws IOException {
         try (SocketChannel channel = connect(socket)) {
             Channels.newOutputStream(channel).write(messages);
             channel.shutdownOutput();
-            Channels.newInputStream(channel).transferTo(OutputStream.nullOutputStream());
+            byte[] reply = Channels.newInputStream(channel).readNBytes(MAX_REPLY_BYTES);
+            if (chunkId != null
+                    && !new String(reply, StandardCharsets.ISO_8859_1).contains(chunkId)) {
+                throw new IOException("the router did not acknowledge; its buffer may be full");
+            }
         }
     }
 
