@@ -337,6 +337,11 @@ final class TaskDriver implements WorkerTasks {
                             .addKeyValue("task", task)
                             .addKeyValue("fenced", leaseMillis != null)
                             .log("fencing changed");
+            case AgentEvent.LimitExceeded(var task, var reason) ->
+                    log.atWarn()
+                            .addKeyValue("task", task)
+                            .addKeyValue("reason", reason)
+                            .log("limit exceeded");
             case AgentEvent.Restarted(var found) ->
                     log.atInfo().addKeyValue("containers", found.size()).log("adopted");
             case AgentEvent.Pulled _,

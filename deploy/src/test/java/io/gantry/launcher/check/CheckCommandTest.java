@@ -53,7 +53,7 @@ class CheckCommandTest {
                 "{\"tags\": [], \"taskDefinition\": %s}"
                         .formatted(
                                 DEFINITION.formatted(
-                                        ", \"revision\": 3, \"registeredAt\": 1.5, \"ephemeralStorage\": {\"sizeInGiB\": 30}"));
+                                        ", \"revision\": 3, \"registeredAt\": 1.5, \"volumes\": [{\"name\": \"v\", \"efsVolumeConfiguration\": {\"fileSystemId\": \"fs-0123456789abcdef0\", \"transitEncryption\": \"ENABLED\", \"transitEncryptionPort\": 2999}}]"));
         Files.writeString(
                 directory.resolve("a.json"), '\uFEFF' + described.replace("\n", "\r\n"), UTF_16LE);
         file(
@@ -65,7 +65,7 @@ class CheckCommandTest {
         assertThat(findings())
                 .containsExactly(
                         "runs web",
-                        "stored web ephemeralStorage: not enforced; tasks share the disk of their worker",
+                        "stored web volumes.efsVolumeConfiguration.transitEncryptionPort: encryption in transit is that of the shared file system",
                         "runs containers");
     }
 

@@ -91,6 +91,7 @@ public final class Agent {
                                         felt(task, container, health, output, exitCode));
                 case AgentEvent.ReportAcknowledged(var arn, var number) ->
                         acknowledged(state, arn, number);
+                case AgentEvent.LimitExceeded(var arn, var reason) -> exceeded(state, arn, reason);
                 case AgentEvent.Tick() -> tick(state);
                 case AgentEvent.ClockJumped(var millis) -> shifted(state, millis);
                 case AgentEvent.LeaseAged(var age) -> aged(state, age);
@@ -274,6 +275,11 @@ public final class Agent {
         private AgentState leaseChanged(AgentState state, String arn, @Nullable Long leaseMillis) {
             LocalTask task = state.open().get(arn);
             return task == null ? state : state.with(task.withLease(leaseMillis));
+        }
+
+        private AgentState exceeded(AgentState state, String arn, String reason) {
+            LocalTask task = state.open().get(arn);
+            return task == null ? state : finish(state, task.stopping(reason));
         }
 
         private AgentState aged(AgentState state, long ageMillis) {

@@ -74,6 +74,9 @@ public sealed interface AgentEvent {
      */
     record LeaseAged(long ageMillis) implements AgentEvent {}
 
+    /** A task uses more than it may, and must stop. */
+    record LimitExceeded(String taskArn, String reason) implements AgentEvent {}
+
     /** What failed. */
     enum Stage {
         PULL,

@@ -99,6 +99,7 @@ final class ContainerMaker {
         CreateContainerCmd command = planner.plan(client, task, container, ports, frame);
         MountPlan.addEbsVolumes(container, settings.volumes().mount(task.arn()), command);
         firelens.configure(task, container, command);
+        DockerStorage.label(task, command);
         HostConfig host = Objects.requireNonNull(command.getHostConfig());
         if (task.onFargate()) {
             fargate.apply(task, host);

@@ -7,6 +7,7 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.api.model.Statistics;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.AgentEvent.Stage;
@@ -68,6 +69,7 @@ public final class DockerRuntime implements ContainerRuntime {
     private final DockerStreams streams;
     private final DockerGuards guards;
     private final DockerFirelens firelens;
+    private final DockerStorage storage;
     private final String bridgeGateway;
     private final String version;
 
@@ -110,6 +112,7 @@ public final class DockerRuntime implements ContainerRuntime {
 
         guards = new DockerGuards(client, settings.agentId());
         version = String.valueOf(client.versionCmd().exec().getVersion());
+        storage = new DockerStorage(client, info, events);
     }
 
     /**
@@ -189,6 +192,9 @@ public final class DockerRuntime implements ContainerRuntime {
                                 "com.amazonaws.ecs.capability.ecr-auth",
                                 "ecs.capability.execution-role-ecr-pull"));
         names.addAll(firelens.capabilities());
+        if (storage.isEnforced()) {
+            names.add(HostGuarantee.EPHEMERAL_STORAGE.capability());
+        }
         if (cgroups.work()) {
             names.add("ecs.capability.task-cpu-mem-limit");
         }
@@ -248,6 +254,7 @@ public final class DockerRuntime implements ContainerRuntime {
         watch.know(now);
         stats.know(now);
         firelens.observe(now);
+        storage.observe(now);
         FoundContainer found = healthChecks == null ? null : DockerFacts.found(now);
         if (healthChecks != null
                 && found != null
@@ -350,13 +357,23 @@ public final class DockerRuntime implements ContainerRuntime {
     @Override
     public void release(AgentAction.Release order) {
         volumes.release();
-        inBackground(order.task().arn(), () -> maker.release(order.task()));
+        inBackground(
+                order.task().arn(),
+                () -> {
+                    storage.release(order.task().arn());
+                    maker.release(order.task());
+                });
     }
 
     @Override
     public void remove(AgentAction.RemoveTask order) {
         images.forget(order.task());
-        inBackground(order.task().arn(), () -> maker.removeAll(order.task(), order.runtimeIds()));
+        inBackground(
+                order.task().arn(),
+                () -> {
+                    storage.release(order.task().arn());
+                    maker.removeAll(order.task(), order.runtimeIds());
+                });
     }
 
     private void inBackground(String taskArn, Cleaning cleaning) {
@@ -458,6 +475,7 @@ public final class DockerRuntime implements ContainerRuntime {
         if (healthChecks != null) {
             healthChecks.close();
         }
+        storage.close();
         firelens.close();
         watch.close();
         closeQuietly(client);

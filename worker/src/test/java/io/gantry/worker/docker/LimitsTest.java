@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsContainer.DockerConfig;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.AcsVolume;
 import io.gantry.worker.core.AgentAction;
+import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.FoundContainer.Exit;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,5 +191,38 @@ final class LimitsTest {
         AcsTask task = engine.task(container).launchType("FARGATE").limits(0.25, 512).build();
 
         assertThat(engine.output(task, container).lines()).containsExactly("100", "200");
+    }
+
+    @Test
+    void layersVolumesAndDeletedFilesCountAsEphemeralStorage() throws Exception {
+        AcsContainer container =
+                shell(
+                                "web",
+                                "exec 3>/gone; rm /gone; fill() { head -c 3145728 /dev/zero; }; fill >&3; fill >/tmp/layer; fill >/data/volume; sleep 60")
+                        .mountPoints(
+                                List.of(new AcsContainer.MountPoint("scratch", "/data", false)))
+                        .build();
+        AcsTask task =
+                engine.task(container)
+                        .volumes(List.of(AcsVolume.scratch("scratch")))
+                        .ephemeralStorageMib(8)
+                        .build();
+        String id = engine.start(task, container).runtimeId();
+        engine.restart();
+
+        assertThat(engine.next(AgentEvent.LimitExceeded.class).reason())
+                .isEqualTo(
+                        "EphemeralStorageError: the task uses 9 MiB of ephemeral storage, and its limit is 8 MiB");
+        Engine.until("the container is killed", () -> !engine.runs(id));
+        Path file = Path.of(engine.inspect(id).getMounts().getFirst().getSource(), "volume");
+        assertThat(file).exists();
+        if (EngineKind.of(engine.client()) != EngineKind.DOCKER_CONTAINERD) {
+            assertThat(Path.of(DockerStorage.writableLayer(engine.inspect(id)), "tmp/layer"))
+                    .exists();
+        }
+        engine.runtime().release(new AgentAction.Release(task));
+        Engine.until("the space is free", () -> !Files.exists(file));
+        engine.runtime().remove(new AgentAction.RemoveTask(task, List.of(id)));
+        Engine.until("the volume is removed", () -> !Files.exists(file.getParent()));
     }
 }

@@ -46,7 +46,7 @@ final class ObservationEdits {
         List<Container> containers =
                 status == Status.STOPPED ? told.stream().map(Container::stopped).toList() : told;
         Task after = before.observed(status, containers, times(before, seen, status));
-        StopCause cause = StopCause.of(before, after.last(), told, seen.reason());
+        StopCause cause = StopCause.of(before, after.last(), told, seen.reason(), edit.tx.level());
         if (cause != null && (after.wanted() || after.stopCode() == null)) {
             after = after.stopping(cause.code(), cause.reason(), edit.nowMillis);
         }

@@ -40,9 +40,14 @@ record StopCause(String code, String reason) {
      * @param status what the task has reached with the report
      * @param containers as they are with the report
      * @param told the report's own reason for the task, null for none
+     * @param level the feature level
      */
     static @Nullable StopCause of(
-            Task before, Status status, List<Container> containers, @Nullable String told) {
+            Task before,
+            Status status,
+            List<Container> containers,
+            @Nullable String told,
+            int level) {
         List<Container> over =
                 containers.stream()
                         .filter(each -> each.last() == Status.STOPPED)
@@ -54,6 +59,9 @@ record StopCause(String code, String reason) {
         }
         if (AcsTask.LEASE_EXPIRED.equals(told)) {
             return new StopCause(LossEdits.CODE, AcsTask.LEASE_EXPIRED);
+        }
+        if (level >= 3 && told != null && told.startsWith(AcsTask.STORAGE_ERROR)) {
+            return new StopCause(EXITED, told);
         }
         if (before.times().startedAt() != 0 || status == Status.RUNNING) {
             return essentialOver || told == null ? exited() : new StopCause(EXITED, told);

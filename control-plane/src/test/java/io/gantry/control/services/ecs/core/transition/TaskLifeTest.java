@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.core.Lab;
 import io.gantry.control.services.ecs.core.command.EcsReply;
@@ -175,5 +176,25 @@ class TaskLifeTest {
         assertThat(lab.machine(worker).connected()).isTrue();
         lab.apply(new InstanceCommand.DisconnectWorker(worker, current));
         assertThat(lab.machine(worker).connected()).isFalse();
+    }
+
+    @Test
+    void aTaskThatExceededItsStorageSaysSoFromLevel3() {
+        String reason = "EphemeralStorageError: too much";
+        assertThat(stoppedReason(reason)).isEqualTo("Essential container in task exited");
+        lab.apply(new Command.RaiseLevel(3));
+        assertThat(stoppedReason(reason)).isEqualTo(reason);
+    }
+
+    private String stoppedReason(String reported) {
+        TaskId id = run();
+        lab.observe(id, Status.RUNNING, null);
+        String name = lab.task(id).containers().getFirst().name();
+        lab.report(
+                id,
+                Status.STOPPED,
+                reported,
+                new ContainerSeen(name, Status.STOPPED, 137, null, null, null, null, null));
+        return lab.task(id).stoppedReason();
     }
 }
