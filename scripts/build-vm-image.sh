@@ -24,6 +24,8 @@ echo '/dev/vda / ext4 defaults 0 1' >"$root/etc/fstab"
 rm -f -- "$root/etc/hostname"
 : >"$root/etc/machine-id"
 : >"$root/etc/resolv.conf"
+# QEMU loads the copy below.
+echo update_initramfs=no >"$root/etc/initramfs-tools/update-initramfs.conf"
 systemctl --root="$root" enable systemd-networkd systemd-network-generator
 systemctl --root="$root" disable firewalld nfs-server rpcbind.socket rpcbind podman podman.socket podman-restart podman-auto-update.timer
 systemctl --root="$root" mask apt-daily.timer apt-daily-upgrade.timer e2scrub_reap dpkg-db-backup.timer

@@ -189,6 +189,23 @@ unpack_postgresql() (
     if [ ! -e lib ]; then ln -s usr/lib lib; fi
 )
 
+# Installs QEMU, and builds the machines' image again when its recipe has changed.
+install_vm() {
+    local target=$GANTRY_TEST_TOOLS/vm log=$GANTRY_HOME/logs/vm.log recipe
+    require_commands qemu-system-x86_64:qemu-system-x86 qemu-img:qemu-utils mmdebstrap:mmdebstrap \
+        ssh:openssh-client tcpdump:tcpdump
+    recipe=$(cat scripts/build-vm-image.sh deploy/package/debian/control | sha256sum)
+    if [ "$(cat -- "$target/recipe" 2>/dev/null)" = "$recipe" ]; then return; fi
+    printf 'Building the image of the virtual machines\n'
+    rm -rf --one-file-system -- "$target"
+    if scripts/build-vm-image.sh "$target" >"$log" 2>&1; then
+        printf '%s\n' "$recipe" >"$target/recipe"
+    else
+        tail -n 5 -- "$log" >&2
+        setup_failed "Building the image failed, see $log."
+    fi
+}
+
 # Builds the releases that UpgradeIT starts from, once.
 install_old_release() {
     local release target log

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,9 @@ final class Host {
 
     /** The variables of later commands. Only PATH is inherited. */
     final Map<String, String> environment = new HashMap<>();
+
+    /** How long a later command may take. */
+    Duration limit = Patiently.LIMIT;
 
     private final Process namespaces;
 
@@ -112,7 +116,8 @@ final class Host {
     Result attempt(String... command) {
         try {
             Path output = Files.createTempFile(directory, "output", ".txt");
-            var result = new Result(await(launch(output, command)), Files.readString(output));
+            var result =
+                    new Result(await(launch(output, command), limit), Files.readString(output));
             Files.delete(output);
             return result;
         } catch (IOException failure) {
@@ -171,10 +176,11 @@ final class Host {
     }
 
     private static int await(Process process) {
-        return process.onExit()
-                .orTimeout(Patiently.LIMIT.toSeconds(), TimeUnit.SECONDS)
-                .join()
-                .exitValue();
+        return await(process, Patiently.LIMIT);
+    }
+
+    private static int await(Process process, Duration limit) {
+        return process.onExit().orTimeout(limit.toSeconds(), TimeUnit.SECONDS).join().exitValue();
     }
 
     /** Kills all processes of this host and waits for that; its files stay. */

@@ -17,16 +17,26 @@ final class Patiently {
 
     /** Looks until something is seen. */
     static <T> T await(String what, Supplier<@Nullable T> look) {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        return await(what, LIMIT, BETWEEN_LOOKS, look);
+    }
+
+    /** For virtual machines, from which frequent looks would take the CPU. */
+    static void awaitSlowly(String what, Duration limit, BooleanSupplier look) {
+        await(what, limit, Duration.ofSeconds(8), () -> look.getAsBoolean() ? Boolean.TRUE : null);
+    }
+
+    private static <T> T await(
+            String what, Duration limit, Duration pause, Supplier<@Nullable T> look) {
+        long deadline = System.nanoTime() + limit.toNanos();
         while (true) {
             T seen = look.get();
             if (seen != null) {
                 return seen;
             }
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("not within %s: %s".formatted(LIMIT, what));
+                throw new AssertionError("not within %s: %s".formatted(limit, what));
             }
-            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+            LockSupport.parkNanos(pause.toNanos());
         }
     }
 

@@ -1,0 +1,139 @@
+package io.gantry.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * One node on a LAN of its own, and two workers in virtual machines: the first with ufw, the second
+ * with firewalld. Each installs the .deb and runs "gantry join", and nothing else.
+ */
+final class VmInstallation implements AutoCloseable {
+    static final String BRIDGE = "lan";
+    static final String REGISTRY = VirtualMachine.GATEWAY + ":8700";
+    static final String IMAGE = REGISTRY + "/busybox:1";
+    static final String INSTALL =
+            "DEBIAN_FRONTEND=noninteractive apt-get -q -y install --no-install-recommends --reinstall ./gantry.deb";
+
+    /** Runs the node and the clients. */
+    final Host lan;
+
+    final List<VirtualMachine> machines;
+
+    VmInstallation(Path directory) throws IOException {
+        lan = new Host(directory, VirtualMachine.GATEWAY);
+        lan.limit = VirtualMachine.LIMIT;
+        lan.run("ip", "link", "add", BRIDGE, "up", "type", "bridge");
+        lan.run("ip", "address", "add", lan.address + "/24", "dev", BRIDGE);
+        machines = List.of(new VirtualMachine(lan, BRIDGE, 1), new VirtualMachine(lan, BRIDGE, 2));
+    }
+
+    void start() throws IOException {
+        Path deb = deb(PackedProgram.directory());
+        for (VirtualMachine machine : machines) {
+            machine.powerOn();
+        }
+        String printed =
+                lan.run(
+                        Host.gantry(
+                                "init",
+                                "--root",
+                                lan.directory.toString(),
+                                "--address",
+                                lan.address,
+                                "--balancer-range",
+                                "10.99.0.224/28"));
+        Pattern.compile("export (\\w+)=(\\S+)")
+                .matcher(printed)
+                .results()
+                .forEach(each -> lan.environment.put(each.group(1), each.group(2)));
+        Matcher join = Pattern.compile("gantry join \\S+ --token worker.*").matcher(printed);
+        assertThat(join.find()).as(printed).isTrue();
+        String command = join.group();
+        pushImage();
+        onBoth(
+                machine -> {
+                    machine.awaitBoot();
+                    machine.run(
+                            machine.equals(machines.getFirst())
+                                    ? "ufw allow 22/tcp; ufw --force enable"
+                                    : "systemctl enable --now firewalld");
+                    machine.put(deb, "gantry.deb");
+                    machine.run(INSTALL);
+                    String joined = machine.run(command);
+                    System.out.println(joined);
+                    assertThat(joined)
+                            .contains(
+                                    "/etc/docker/certs.d/" + REGISTRY,
+                                    "ran ufw allow",
+                                    "/etc/firewalld/policies/",
+                                    "registered as arn:");
+                });
+    }
+
+    Path deb(Path program) {
+        return Path.of(
+                lan.run(
+                        Path.of("package/deb.sh").toAbsolutePath().toString(),
+                        program.toString(),
+                        "packages"));
+    }
+
+    private void pushImage() throws IOException {
+        Files.createDirectories(lan.directory.resolve("image/bin"));
+        aws("ecr", "create-repository", "--repository-name", "busybox");
+        lan.run(
+                "sh",
+                "-ec",
+                """
+                cp /bin/busybox image/bin
+                ln -s busybox image/bin/sh
+                tar -czf image.tgz -C image bin
+                skopeo --insecure-policy copy --dest-cert-dir "etc/containers/certs.d/$0" \\
+                    --dest-creds "AWS:$(aws ecr get-login-password)" tarball:image.tgz "docker://$1"
+                """,
+                REGISTRY,
+                IMAGE);
+    }
+
+    void onBoth(Consumer<VirtualMachine> work) {
+        CompletableFuture.allOf(
+                        machines.stream()
+                                .map(
+                                        each ->
+                                                CompletableFuture.runAsync(
+                                                        () -> work.accept(each),
+                                                        Thread::startVirtualThread))
+                                .toArray(CompletableFuture<?>[]::new))
+                .join();
+    }
+
+    JsonNode aws(String... arguments) {
+        String[] command = new String[arguments.length + 1];
+        command[0] = "aws";
+        System.arraycopy(arguments, 0, command, 1, arguments.length);
+        return JsonMapper.shared().readTree(lan.run(command));
+    }
+
+    /** The ARN of a machine's container instance. */
+    String instance(VirtualMachine machine) {
+        return JsonMapper.shared()
+                .readTree(machine.run("curl -sS http://127.0.0.1:51678/v1/metadata"))
+                .path("ContainerInstanceArn")
+                .asString();
+    }
+
+    @Override
+    public void close() {
+        lan.close();
+    }
+}
