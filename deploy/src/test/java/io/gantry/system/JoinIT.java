@@ -71,6 +71,7 @@ final class JoinIT {
             String node = joinCommand(printed, "node");
             String worker = joinCommand(printed, "worker");
 
+            assertThat(first.run(setUp(first, worker))).contains("registered as");
             assertThat(hosts.get(2).run(setUp(hosts.get(2), node))).contains("one of 2");
             assertThat(hosts.get(3).run(setUp(hosts.get(3), node))).contains("one of 3");
             for (int number : HostsInstallation.MACHINES) {
@@ -78,6 +79,12 @@ final class JoinIT {
                         .contains("registered as arn:aws:ecs:us-east-1:");
                 assertFiles(hosts.get(number), List.of(token(node), token(worker)));
             }
+            Patiently.awaitTrue(
+                    "the first worker knows the later nodes",
+                    () ->
+                            first.attempt("cat", "var/lib/gantry/worker/nodes.json")
+                                    .output()
+                                    .contains("https://10.0.0.3:8700"));
             runTask();
             assertRepeatsChangeNothing(hosts.get(2), node, worker);
             for (int number : HostsInstallation.MACHINES) {
@@ -102,7 +109,21 @@ final class JoinIT {
                                             .code()
                                     == 0);
             assertThat(registeredWorkers()).isEqualTo("2");
+            assertLeavesAndJoinsAgain(hosts.get(3), worker);
         }
+    }
+
+    private void assertLeavesAndJoinsAgain(Host third, String worker) {
+        Path trust = third.directory.resolve("etc/docker/certs.d");
+        assertThat(trust.resolve("10.0.0.1:8700/gantry.crt")).exists();
+        assertThat(third.run(setUp(third, "leave --force"))).contains("no member any more");
+        assertThat(trust).isEmptyDirectory();
+        assertThat(third.attempt("pgrep", "java").output()).isEmpty();
+        assertThat(first.run(Host.gantry("members", "list"))).doesNotContain("10.0.0.3");
+
+        assertThat(third.run(setUp(third, worker + " --no-host-changes")))
+                .contains("registered as");
+        assertThat(trust).isEmptyDirectory();
     }
 
     private static String[] setUp(Host host, String arguments) {

@@ -1,5 +1,6 @@
 package io.gantry.launcher.host;
 
+import io.gantry.common.doctor.Probe;
 import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.network.BalancerFronts;
 import io.gantry.worker.network.DnsListener;
@@ -47,14 +48,22 @@ record Opening(
             int tunnel = network.tunnelPort();
             openings.add(new Opening("", peer, "", "udp", tunnel, tunnel + 1));
             if (onLan) {
-                openings.add(new Opening("", peer, "224.0.0.178", VRRP, 0, 0));
+                openings.add(new Opening("", peer, Probe.VRRP_GROUP, VRRP, 0, 0));
             }
         }
         DnsListener dns = network.dnsListener();
         for (String protocol : TRANSPORTS) {
             openings.add(new Opening(TASK_DEVICES, "", "", protocol, DNS_PORT, DNS_PORT));
             if (onLan && balancers != null) {
-                openings.add(new Opening("", "", balancers, protocol, 61_000, 65_499));
+                int first = BalancerFronts.FIRST_LOCAL_PORT;
+                openings.add(
+                        new Opening(
+                                "",
+                                "",
+                                balancers,
+                                protocol,
+                                first,
+                                first + BalancerFronts.LOCAL_PORTS - 1));
             }
             if (dns != null) {
                 openings.add(new Opening("", "", dns.address(), protocol, dns.port(), dns.port()));

@@ -8,6 +8,7 @@ import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.dataplane.DataPlaneProcess;
 import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.network.DataPlane;
+import io.gantry.worker.volume.VolumeSettings;
 import io.gantry.worker.volume.VolumeStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ public final class Leftovers {
     private final EngineKind engineKind;
     private final List<Worker> workers;
 
-    private record Worker(String name, Path data, int tunnelPort) {}
+    private record Worker(String name, Path data, Path volumes, int tunnelPort) {}
 
     public Leftovers(Installation installation) {
         this(installation, installation.workerMembers());
@@ -51,6 +52,8 @@ public final class Leftovers {
                                         new Worker(
                                                 each.name(),
                                                 installation.layout().data(each),
+                                                VolumeSettings.defaultDirectory(
+                                                        installation.layout().data(each)),
                                                 Installation.tunnelPort(each)))
                         .toList());
     }
@@ -71,6 +74,7 @@ public final class Leftovers {
                         new Worker(
                                 "the worker",
                                 config.dataDirectory(),
+                                config.volumes().directory(),
                                 config.network().tunnelPort())));
     }
 
@@ -109,7 +113,7 @@ public final class Leftovers {
 
     private void unmountVolumes(Worker worker) {
         try {
-            VolumeStore.unmountAll(worker.data());
+            VolumeStore.unmountAll(worker.volumes());
         } catch (IOException | InterruptedException failure) {
             throw new Failure(
                     "Cannot unmount the volumes of %s: %s"

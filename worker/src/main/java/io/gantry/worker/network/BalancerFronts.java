@@ -21,9 +21,9 @@ public final class BalancerFronts {
     static final String NONLOCAL_BIND = "ipv4/ip_nonlocal_bind";
 
     /** Above Linux's default range of ephemeral ports. */
-    private static final int FIRST_LOCAL_PORT = 61_000;
+    public static final int FIRST_LOCAL_PORT = 61_000;
 
-    private static final int LOCAL_PORTS = 4_500;
+    public static final int LOCAL_PORTS = 4_500;
 
     private BalancerFronts() {}
 

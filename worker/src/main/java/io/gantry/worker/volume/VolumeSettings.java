@@ -31,7 +31,7 @@ public record VolumeSettings(Path directory, Duration freezeLimit) {
         return existing.toFile().getTotalSpace() >> 30;
     }
 
-    static Path defaultDirectory(Path dataDirectory) {
+    public static Path defaultDirectory(Path dataDirectory) {
         return dataDirectory.resolve("volumes");
     }
 }

@@ -61,11 +61,9 @@ public final class VolumeStore {
         temporary = settings.directory().resolve("tmp");
     }
 
-    /**
-     * Unmounts and locks the volumes of a stopped worker that has the default {@code volume-dir}.
-     */
-    public static void unmountAll(Path dataDirectory) throws IOException, InterruptedException {
-        unmountAll(VolumeSettings.defaultDirectory(dataDirectory), new Cryptsetup());
+    /** Unmounts and locks the volumes in the {@code volume-dir} of a stopped worker. */
+    public static void unmountAll(Path directory) throws IOException, InterruptedException {
+        unmountAll(directory, new Cryptsetup());
     }
 
     static void unmountAll(Path directory, BlockEncryption encryption)
