@@ -130,6 +130,8 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
         }
         Tool.run("", List.of("systemctl", "daemon-reload"));
         Tool.run("", List.of("systemctl", "enable", "--now", unit()));
+        // Neither systemctl nor ufw syncs what it writes.
+        Tool.run("", List.of("sync", "-f", "/etc"));
         progress.done(unit() + " is enabled and started");
     }
 
