@@ -126,8 +126,12 @@ final class Host {
     }
 
     /** Starts a server, whose output is appended to the file {@code name}.log. */
-    Daemon start(String name, String... command) throws IOException {
-        return new Daemon(launch(directory.resolve(name + ".log"), command));
+    Daemon start(String name, String... command) {
+        try {
+            return new Daemon(launch(directory.resolve(name + ".log"), command));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     /** A server. Signals go to its main process alone, as with systemd's KillMode=process. */

@@ -24,6 +24,8 @@ import tools.jackson.databind.JsonNode;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RealHostsIT {
     private static final String PAGE = "release 1 on ";
+    private static final String WIREGUARD = ".8704: UDP";
+    private static final String VXLAN = ".8703: UDP";
     private static final Map<String, ?> VOLUME =
             Map.of("volumes", List.of(Map.of("name", "data", "configuredAtLaunch", true)));
 
@@ -100,10 +102,16 @@ final class RealHostsIT {
     @Test
     @Order(1)
     @Tag("vm")
-    void theWebStackAnswersAtOneMachineAndItsTunnelIsEncrypted() throws IOException {
+    void theWebStackAnswersAtOneMachineAndItsTunnelIsEncrypted() {
         awaitBothTasks();
         Patiently.awaitSlowly(
                 "one holder of the address", Patiently.LIMIT, () -> holders().size() == 1);
+        assertThat(capture()).contains(WIREGUARD).doesNotContain(PAGE, "HTTP/1", VXLAN);
+    }
+
+    /** What the machines send each other while both tasks answer. */
+    private String capture() {
+        lan.run("rm", "-f", "capture.log");
         Host.Daemon capture =
                 lan.start(
                         "capture",
@@ -116,10 +124,9 @@ final class RealHostsIT {
         Patiently.awaitTrue(
                 "the capture", () -> lan.run("cat", "capture.log").contains("listening"));
         awaitBothTasks();
-        Patiently.awaitTrue(
-                "WireGuard's packets", () -> lan.run("cat", "capture.log").contains(".8704: UDP"));
+        awaitBothTasks();
         capture.stop();
-        assertThat(lan.run("cat", "capture.log")).doesNotContain(PAGE, "HTTP/1", ".8703:");
+        return lan.run("cat", "capture.log");
     }
 
     @Test
@@ -214,6 +221,104 @@ final class RealHostsIT {
     @Test
     @Order(6)
     @Tag("vm")
+    void noMachineHasAFinding() {
+        installation.onBoth(
+                machine ->
+                        assertThat(machine.run("gantry doctor"))
+                                .containsPattern(
+                                        "ok +kernel, cgroups, engine, registry, tools.*tunnel"));
+        assertThat(lan.run(Host.gantry("workers"))).contains("ip-10-99-0-11", "ip-10-99-0-12");
+    }
+
+    @Test
+    @Order(7)
+    @Tag("vm")
+    void encryptionIsSwitchedOffAndOnWithoutALostRequest() {
+        awaitBothTasks();
+        Host.Daemon load =
+                lan.start(
+                        "load",
+                        "sh",
+                        "-c",
+                        "while sleep 0.2; do curl -s -m 20 -o /dev/null -w '%{http_code}\\n' http://$0; done",
+                        balancer);
+        installation.setOnNode("traffic-encryption", false);
+        Patiently.awaitSlowly(
+                "plain traffic", VirtualMachine.LIMIT, () -> capture().contains(PAGE));
+        installation.setOnNode("traffic-encryption", true);
+        Patiently.awaitSlowly(
+                "encrypted traffic", VirtualMachine.LIMIT, () -> !capture().contains(VXLAN));
+        load.stop();
+        assertThat(lan.run("cat", "load.log").lines()).hasSizeGreaterThan(20).containsOnly("200");
+    }
+
+    @Test
+    @Order(8)
+    @Tag("vm")
+    void anAccessPointsUserOwnsWhatRootWritesToAnNfsServer() {
+        VirtualMachine machine = installation.machines.getFirst();
+        VirtualMachine server = installation.machines.getLast();
+        server.run(
+                """
+                mkdir -p /srv/efs; touch /srv/efs/.gantry-efs
+                echo '/srv/efs 10.99.0.0/24(rw,no_root_squash,no_subtree_check)' >/etc/exports
+                firewall-cmd --add-service=nfs; nfsconf --set nfsd grace-time 10; systemctl start nfs-server""");
+        machine.run(
+                """
+                mkdir /mnt/efs; mount -t nfs4 %s:/srv/efs /mnt/efs
+                echo 'efs-dir: /mnt/efs' >>/etc/gantry/worker.yaml; systemctl restart gantry-worker"""
+                        .formatted(server.address));
+        String files =
+                installation.aws("efs", "create-file-system").path("FileSystemId").asString();
+        installation.aws(
+                "efs",
+                "create-mount-target",
+                "--file-system-id",
+                files,
+                "--subnet-id",
+                tasks.subnet);
+        String point =
+                installation
+                        .aws(
+                                "efs",
+                                "create-access-point",
+                                "--file-system-id=" + files,
+                                "--posix-user=Uid=1234,Gid=567",
+                                "--root-directory=Path=/app,CreationInfo={OwnerUid=1234,OwnerGid=567,Permissions=700}")
+                        .path("AccessPointId")
+                        .asString();
+        var efs =
+                Map.of(
+                        "fileSystemId",
+                        files,
+                        "transitEncryption",
+                        "ENABLED",
+                        "authorizationConfig",
+                        Map.of("accessPointId", point));
+        tasks.register(
+                "efs",
+                "echo shared >/data/file; id -u",
+                Map.of("volumes", List.of(Map.of("name", "data", "efsVolumeConfiguration", efs))));
+        Patiently.awaitSlowly(
+                "the worker's attribute",
+                VirtualMachine.LIMIT,
+                () ->
+                        !installation
+                                .aws(
+                                        "ecs",
+                                        "list-attributes",
+                                        "--target-type=container-instance",
+                                        "--attribute-name=gantry.capability.efs")
+                                .path("attributes")
+                                .isEmpty());
+
+        assertThat(tasks.awaitOutput(tasks.start("efs", machine, tasks.network))).isEqualTo("0");
+        assertThat(server.run("find /srv/efs -name file -printf %U:%G")).isEqualTo("1234:567");
+    }
+
+    @Test
+    @Order(9)
+    @Tag("vm")
     void anUpgradeOfThePackageRestartsNoTask() throws IOException {
         JsonNode before = webTasks();
         VirtualMachine machine = installation.machines.getFirst();
@@ -242,7 +347,7 @@ final class RealHostsIT {
     }
 
     @Test
-    @Order(7)
+    @Order(10)
     @Tag("vm-power")
     void theStackAndAVolumesSyncedDataOutlivePowerCuts() throws IOException {
         tasks.register(
@@ -284,7 +389,22 @@ final class RealHostsIT {
     }
 
     @Test
-    @Order(8)
+    @Order(11)
+    @Tag("vm-power")
+    void aRevokedWorkerIsNoPeerAnyMore() {
+        VirtualMachine first = installation.machines.getFirst();
+        String peers = "ip netns exec gantry-8703-wg wg show all endpoints";
+        String second = installation.machines.getLast().address;
+        assertThat(first.run(peers)).contains(second);
+        lan.run(Host.gantry("workers", "revoke", "ip-10-99-0-12"));
+        Patiently.awaitSlowly(
+                "the peer's removal",
+                Patiently.LIMIT,
+                () -> !first.attempt(peers).output().contains(second));
+    }
+
+    @Test
+    @Order(12)
     @Tag("vm-power")
     void leaveUndoesTheChangesToTheHost() {
         installation.onBoth(
@@ -292,8 +412,9 @@ final class RealHostsIT {
                     machine.run("gantry leave --force");
                     assertThat(
                                     machine.run(
-                                            "ufw show added; find /etc/firewalld /etc/docker /etc/containers; nft list tables; ip netns; ip -o link; docker ps -a; findmnt; systemctl list-units --state=running"))
-                            .doesNotContain("gantry", "gvpc", "busybox");
+                                            "ufw show added; find /etc/firewalld /etc/docker /etc/containers; nft list tables; iptables-save; ip xfrm policy; ip netns; ip -o address; ip -o link; docker ps -a; findmnt; systemctl list-units --state=running"))
+                            .doesNotContain(
+                                    "gantry", "GANTRY", "gvpc", "busybox", "8703", "169.254.170.2");
                 });
     }
 }

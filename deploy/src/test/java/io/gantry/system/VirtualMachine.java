@@ -40,10 +40,13 @@ final class VirtualMachine {
         lan.run("ip", "link", "set", name, "master", bridge, "up");
     }
 
-    void powerOn() throws IOException {
+    /**
+     * With CMPXCHG16B, QEMU 7.2 corrupts the flags register now and then, and the kernel panics.
+     */
+    void powerOn() {
         String options =
                 """
-                -accel tcg,tb-size=512 -cpu Nehalem -m 3G -display none -device virtio-rng-pci
+                -accel tcg,tb-size=512 -cpu Nehalem,-cx16 -m 3G -display none -device virtio-rng-pci
                 -serial file:%1$s.console -drive file=%1$s.qcow2,if=virtio
                 -nic tap,ifname=%1$s,script=no,downscript=no,model=virtio-net-pci,mac=52:54:00:00:00:%2$s
                 """
@@ -97,6 +100,7 @@ final class VirtualMachine {
                         "StrictHostKeyChecking=no",
                         "UserKnownHostsFile=/dev/null",
                         "ConnectTimeout=60",
+                        "ServerAliveInterval=60",
                         "ControlMaster=auto",
                         "ControlPersist=yes",
                         "ControlPath=" + name + ".ssh")) {

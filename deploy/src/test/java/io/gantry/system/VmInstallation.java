@@ -80,6 +80,21 @@ final class VmInstallation implements AutoCloseable {
                 });
     }
 
+    /** Changes a setting that "gantry init" has written, and restarts the node. */
+    void setOnNode(String name, Object value) {
+        lan.run(
+                "sh",
+                "-ec",
+                """
+                sed -i "s/^$0:.*/$0: $1/" etc/gantry/control-plane.yaml
+                pkill -f 'control-plane --confi[g]'
+                while pgrep -f 'control-plane --confi[g]'; do sleep 1; done
+                """,
+                name,
+                value.toString());
+        lan.run(Host.gantry("init", "--root", lan.directory.toString(), "--address", lan.address));
+    }
+
     Path deb(Path program) {
         return Path.of(
                 lan.run(

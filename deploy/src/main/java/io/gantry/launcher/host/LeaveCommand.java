@@ -12,6 +12,7 @@ import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
+import io.gantry.worker.endpoints.EndpointServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +69,7 @@ public final class LeaveCommand implements Callable<Integer> {
             HostService.of(files, kind, progress).remove();
             if (kind == Kind.WORKER && tasks != null) {
                 tasks.removeAll();
+                EndpointServer.removeAddress();
                 progress.done("the worker's containers, mounts and networks are removed");
             }
             changes.removeRules(kind);

@@ -6,6 +6,7 @@ import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
 import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.dataplane.DataPlaneProcess;
+import io.gantry.worker.efs.EfsMounts;
 import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.network.DataPlane;
 import io.gantry.worker.volume.VolumeSettings;
@@ -108,6 +109,7 @@ public final class Leftovers {
     public int stop() {
         int tasks = engineKind == EngineKind.DOCKER ? removeContainers() : endProcesses();
         workers.forEach(this::unmountVolumes);
+        agents().forEach(EfsMounts::unmountAll);
         return tasks;
     }
 

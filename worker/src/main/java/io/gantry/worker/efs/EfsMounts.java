@@ -219,6 +219,11 @@ public final class EfsMounts {
         }
     }
 
+    /** Unmounts the volumes of a worker whose containers are removed. */
+    public static void unmountAll(String agentId) {
+        mountPoints(agentId + '.').forEach(EfsMounts::remove);
+    }
+
     private static List<Path> mountPoints(String prefix) {
         String[] names = MOUNT_POINTS.toFile().list((_, name) -> name.startsWith(prefix));
         return names == null ? List.of() : Arrays.stream(names).map(MOUNT_POINTS::resolve).toList();

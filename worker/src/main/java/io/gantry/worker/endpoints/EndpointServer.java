@@ -2,6 +2,7 @@ package io.gantry.worker.endpoints;
 
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.ContainerKey;
 import io.vertx.core.Vertx;
@@ -113,6 +114,16 @@ public final class EndpointServer implements AutoCloseable {
                     .addKeyValue("error", taken.getMessage())
                     .log("endpoint is not served here");
             return false;
+        }
+    }
+
+    /** Takes the link-local address off the machine. A worker that still runs restores it. */
+    public static void removeAddress() throws IOException {
+        try {
+            new LinuxMachine(LINK_LOCAL, REDIRECTED_PORT, Clock.system()).reset();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException(interrupted);
         }
     }
 

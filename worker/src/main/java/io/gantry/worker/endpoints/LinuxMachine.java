@@ -1,6 +1,7 @@
 package io.gantry.worker.endpoints;
 
 import io.gantry.common.time.Clock;
+import io.gantry.worker.runtime.Executables;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -23,6 +24,7 @@ final class LinuxMachine implements Machine {
     private static final Duration RULES_CHECK = Duration.ofSeconds(3);
     private static final long LIMIT_SECONDS = 5;
     private static final int HTTP_PORT = 80;
+    private static final List<String> CHAINS = List.of("PREROUTING", "OUTPUT");
 
     private final InetAddress address;
     private final int port;
@@ -109,9 +111,9 @@ final class LinuxMachine implements Machine {
                         "the packet filter sends it elsewhere, as Amazon's agent does: "
                                 + ours.getFirst());
             }
-            for (String chain : List.of("PREROUTING", "OUTPUT")) {
+            for (String chain : CHAINS) {
                 if (ours.stream().noneMatch(rule -> rule.startsWith("-A " + chain + ' '))
-                        && redirect(chain, target).status != 0) {
+                        && redirect("-I", chain, target).status != 0) {
                     return Preparation.listen(HTTP_PORT);
                 }
             }
@@ -121,17 +123,32 @@ final class LinuxMachine implements Machine {
         }
     }
 
+    /** Undoes {@link #prepare}, unless another program redirects the address. */
+    void reset() throws IOException, InterruptedException {
+        if (Executables.find("iptables") != null) {
+            for (String chain : CHAINS) {
+                var _ = redirect("-D", chain, text() + ':' + port);
+            }
+            if (filter("-S").output.lines().anyMatch(this::isAbout)) {
+                return;
+            }
+        }
+        if (isThere()) {
+            var _ = run("ip", "addr", "del", text() + "/32", "dev", "lo");
+        }
+    }
+
     private boolean isAbout(String rule) {
         return Stream.of(text() + "/32", text() + ' ')
                 .anyMatch(part -> rule.contains("-d " + part));
     }
 
     /** Before the engine's own rules, which would send it to a task that publishes port 80. */
-    private Outcome redirect(String chain, String target) throws IOException, InterruptedException {
+    private Outcome redirect(String action, String chain, String target)
+            throws IOException, InterruptedException {
         return filter(
-                "-I",
+                action,
                 chain,
-                "1",
                 "-d",
                 text() + "/32",
                 "-p",

@@ -77,6 +77,7 @@ public final class DataPlane {
         plane.reconcile(List.of(), new HostRules.Services(0, null));
         if (Shell.find("nft") != null) {
             Shell.HOST.succeeds(BalancerFronts.nftables(plane.names, List.of()), "nft", "-f", "-");
+            Shell.HOST.succeeds("", "nft", "delete", "table", "ip", plane.names.probeTable());
         }
     }
 

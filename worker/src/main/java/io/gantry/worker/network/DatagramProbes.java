@@ -46,7 +46,7 @@ public final class DatagramProbes implements AutoCloseable {
 
     public DatagramProbes(Shell host, int tunnelPort) {
         this.host = host;
-        table = new NetworkNames(tunnelPort).table() + "_probes";
+        table = new NetworkNames(tunnelPort).probeTable();
     }
 
     public static void send(Probe probe) throws IOException {

@@ -45,6 +45,10 @@ record NetworkNames(int port) {
         return table() + "_balancers";
     }
 
+    String probeTable() {
+        return table() + "_probes";
+    }
+
     /** The iptables chain in the host. */
     String chain() {
         return "GANTRY-" + port;
