@@ -144,7 +144,8 @@ final class RunningContainers {
             Long began = exit.startedAtMillis();
             // It ended before, and does not run yet.
             if (began == null || !began.equals(run.before())) {
-                ended(run, exit);
+                // The kernel's log may be about an earlier run.
+                ended(run, run.before() == null ? OomKills.explain(run.id(), exit) : exit);
             }
         } else if (seen.getState().getHealth() != null) {
             felt(run.key(), seen);
