@@ -38,7 +38,7 @@ public final class StorageMonitor implements AutoCloseable {
         final long limitBytes;
         final Set<String> containerIds = ConcurrentHashMap.newKeySet();
         final Set<Path> directories = ConcurrentHashMap.newKeySet();
-        volatile boolean grown;
+        volatile boolean hasNewDirectories;
         @Nullable StorageUsage usage;
         boolean stopping;
 
@@ -74,7 +74,7 @@ public final class StorageMonitor implements AutoCloseable {
             Task task = tasks.computeIfAbsent(taskArn, _ -> new Task(taskArn, limitBytes));
             task.containerIds.add(containerId);
             task.directories.addAll(directories);
-            task.grown = true;
+            task.hasNewDirectories = true;
         }
     }
 
@@ -122,7 +122,7 @@ public final class StorageMonitor implements AutoCloseable {
                 task.directories.stream().map(space).filter(Objects::nonNull).toList();
         if (disks.isEmpty()) {
             // Its containers were removed.
-            if (!task.grown) {
+            if (!task.hasNewDirectories) {
                 tasks.remove(task.arn);
             }
             return false;
@@ -138,9 +138,9 @@ public final class StorageMonitor implements AutoCloseable {
         long now = System.nanoTime();
         StorageUsage usage = task.usage == null ? null : task.usage.withFreeBytes(free);
         if (usage == null
-                || task.grown
+                || task.hasNewDirectories
                 || usage.mayExceed(Math.min(task.limitBytes, reserve), now)) {
-            task.grown = false;
+            task.hasNewDirectories = false;
             usage = StorageUsage.measured(measure(task), free, now);
         }
         task.usage = usage;
@@ -159,17 +159,14 @@ public final class StorageMonitor implements AutoCloseable {
 
     private static long measure(Task task) {
         try {
-            return TaskFiles.bytes(task.directories)
-                    + TaskFiles.deletedBytes(task.containerIds, task.directories);
+            return TaskFiles.bytes(task.containerIds, task.directories);
         } catch (IOException failure) {
             log.atWarn()
                     .setCause(failure)
                     .addKeyValue("task", task.arn)
                     .log("cannot measure ephemeral storage");
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
+            return task.bytes();
         }
-        return task.bytes();
     }
 
     private void stop(Task task, String reason) {

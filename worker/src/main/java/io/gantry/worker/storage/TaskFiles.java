@@ -1,61 +1,67 @@
 package io.gantry.worker.storage;
 
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Measures and deletes what a task has written. du and find follow no link that it swaps in. */
 final class TaskFiles {
     private TaskFiles() {}
 
-    static long bytes(Collection<Path> directories) throws IOException, InterruptedException {
+    /** The allocated bytes, with those of files that the containers have deleted and hold open. */
+    static long bytes(Collection<String> containerIds, Collection<Path> directories)
+            throws IOException {
+        List<Path> paths = new ArrayList<>(directories);
+        paths.addAll(deletedFiles(containerIds, directories));
+        Process du = start(List.of("du", "-Dskxc", "--files0-from=-"));
+        Thread.ofPlatform().daemon().start(() -> send(paths, du));
         // du fails for a file that vanishes meanwhile, and still prints the total.
-        String output = run(List.of("du", "-skxc"), directories, List.of());
-        List<String> lines = output.lines().toList();
-        if (lines.isEmpty()) {
-            throw new IOException("du printed no total");
+        try (BufferedReader output = du.inputReader()) {
+            String total =
+                    output.lines()
+                            .reduce((_, last) -> last)
+                            .orElseThrow(() -> new IOException("du printed no total"));
+            return Long.parseLong(total.split("\t", -1)[0]) << 10;
         }
-        return Long.parseLong(lines.getLast().split("\t", -1)[0]) << 10;
+    }
+
+    private static void send(List<Path> paths, Process du) {
+        try (Writer input = du.outputWriter()) {
+            for (Path path : paths) {
+                input.write(path + "\0");
+            }
+        } catch (IOException exited) {
+            du.destroy();
+        }
     }
 
     static void deleteContents(Collection<Path> directories)
             throws IOException, InterruptedException {
-        var _ = run(List.of("find"), directories, List.of("-xdev", "-mindepth", "1", "-delete"));
-    }
-
-    private static String run(List<String> before, Collection<Path> directories, List<String> after)
-            throws IOException, InterruptedException {
-        if (directories.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "without a directory, the working directory is used");
-        }
-        List<String> command = new ArrayList<>(before);
-        directories.forEach(directory -> command.add(directory.toAbsolutePath().toString()));
-        command.addAll(after);
-        Process process =
-                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-        try {
-            process.waitFor();
-            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        } finally {
-            process.destroyForcibly();
+        for (Path directory : directories) {
+            start(List.of("find", directory.toString(), "-xdev", "-mindepth", "1", "-delete"))
+                    .waitFor();
         }
     }
 
-    /** The size of the files that containers have deleted and still hold open, which du misses. */
-    static long deletedBytes(Collection<String> containerIds, Collection<Path> directories) {
-        Map<Object, Long> sizes = new HashMap<>();
+    private static Process start(List<String> command) throws IOException {
+        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    }
+
+    /** The descriptors of deleted files in a container's root or on the disk of its volumes. */
+    private static List<Path> deletedFiles(
+            Collection<String> containerIds, Collection<Path> directories) {
+        List<Path> files = new ArrayList<>();
         for (Path process :
                 children(Path.of("/proc"))
                         .filter(each -> Character.isDigit(each.getFileName().toString().charAt(0)))
@@ -63,19 +69,18 @@ final class TaskFiles {
             if (belongsTo(process, containerIds)) {
                 Set<Object> devices = new HashSet<>();
                 Stream.concat(directories.stream(), Stream.of(process.resolve("root")))
-                        .forEach(directory -> devices.add(attributes(directory).get("dev")));
+                        .map(TaskFiles::device)
+                        .filter(Objects::nonNull)
+                        .forEach(devices::add);
                 children(process.resolve("fd"))
-                        .filter(TaskFiles::isDeleted)
-                        .map(TaskFiles::attributes)
-                        .filter(file -> !file.isEmpty() && devices.contains(file.get("dev")))
-                        .forEach(
-                                file ->
-                                        sizes.put(
-                                                file.get("fileKey"),
-                                                (Long) file.getOrDefault("size", 0L)));
+                        .filter(
+                                descriptor ->
+                                        isDeleted(descriptor)
+                                                && devices.contains(device(descriptor)))
+                        .forEach(files::add);
             }
         }
-        return sizes.values().stream().mapToLong(Long::longValue).sum();
+        return files;
     }
 
     private static Stream<Path> children(Path directory) {
@@ -101,11 +106,11 @@ final class TaskFiles {
         }
     }
 
-    private static Map<String, Object> attributes(Path file) {
+    private static @Nullable Object device(Path file) {
         try {
-            return Files.readAttributes(file, "unix:dev,size,fileKey");
+            return Files.getAttribute(file, "unix:dev");
         } catch (IOException gone) {
-            return Map.of();
+            return null;
         }
     }
 }

@@ -198,7 +198,7 @@ final class LimitsTest {
         AcsContainer container =
                 shell(
                                 "web",
-                                "exec 3>/gone; rm /gone; fill() { head -c 3145728 /dev/zero; }; fill >&3; fill >/tmp/layer; fill >/data/volume; sleep 60")
+                                "exec 3>/gone 4>/sparse; truncate -s 1G /sparse; rm /gone /sparse; fill() { head -c 3145728 /dev/zero; }; fill >&3; fill >/tmp/layer; fill >/data/volume; sleep 60")
                         .mountPoints(
                                 List.of(new AcsContainer.MountPoint("scratch", "/data", false)))
                         .build();
