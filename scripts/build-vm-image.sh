@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the Debian 13 machine of the suite "vm": build-vm-image.sh DIRECTORY writes disk.img, kernel,
-# initrd and root's SSH key. Both firewalls are installed and off. The dependencies of Gantry's
-# package are only in apt's cache, so that installing it without a network shows that they suffice.
+# initrd and root's SSH key. Both firewalls are installed and off. The machines have no network
+# but their LAN, so apt's cache holds the dependencies of Gantry's package that are not installed.
 set -euo pipefail
 
 target=$1

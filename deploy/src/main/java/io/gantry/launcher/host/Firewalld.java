@@ -25,18 +25,15 @@ record Firewalld(Path directory, Progress progress) {
             </policy>
             """;
 
-    /** Keeps the rules of earlier calls. Returns whether firewalld must reload. */
-    boolean admit(String name, List<Opening> openings) throws IOException {
-        boolean changed = false;
+    /** Keeps the rules of earlier calls. */
+    void admit(String name, List<Opening> openings) throws IOException {
         for (var file : files(name, openings).entrySet()) {
             if (!Files.exists(file.getKey())
                     || !Files.readString(file.getKey()).equals(file.getValue())) {
                 HostFiles.write(file.getKey(), file.getValue(), HostFiles.PUBLIC);
                 progress.done("wrote " + file.getKey());
-                changed = true;
             }
         }
-        return changed;
     }
 
     /** Returns whether firewalld must reload. */
@@ -80,8 +77,8 @@ record Firewalld(Path directory, Progress progress) {
                                     Opening.TASK_DEVICES,
                                     lines(ofTasks.stream().map(Firewalld::port))));
             // Security groups filter this traffic, in the routers.
-            files.put(policy(name + "-in"), FORWARDING.formatted("ANY", name));
-            files.put(policy(name + "-out"), FORWARDING.formatted(name, "ANY"));
+            files.put(policy(name + "-in"), FORWARDING.formatted("ANY", zoneName(name)));
+            files.put(policy(name + "-out"), FORWARDING.formatted(zoneName(name), "ANY"));
         }
         return files;
     }
@@ -114,6 +111,11 @@ record Firewalld(Path directory, Progress progress) {
     }
 
     private Path zone(String name) {
-        return directory.resolve("zones/" + name + ".xml");
+        return directory.resolve("zones/" + zoneName(name) + ".xml");
+    }
+
+    /** Zones and policies share their names, which have at most 17 characters for a zone. */
+    private static String zoneName(String name) {
+        return name + "-vpc";
     }
 }

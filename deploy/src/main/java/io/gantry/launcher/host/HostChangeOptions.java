@@ -7,6 +7,7 @@ import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
+import io.gantry.worker.docker.UsualEngine;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Option;
 final class HostChangeOptions {
     @Option(
             names = "--no-host-changes",
-            description = "add no firewall rule, and do not make the engine trust the registry")
+            description = "change neither the firewall nor the container engine")
     private boolean none;
 
     @Option(
@@ -34,19 +35,28 @@ final class HostChangeOptions {
                     "another network with nodes or workers, for the firewall to admit besides this machine's own")
     private List<String> ranges = new ArrayList<>();
 
+    @Option(
+            names = "--client-range",
+            paramLabel = "CIDR",
+            split = ",",
+            description =
+                    "a network of API clients; a node's firewall then admits only these and its peers")
+    private List<String> clients = new ArrayList<>();
+
     /** Fails before anything is written. */
     void validate() {
-        var _ = given();
+        var _ = parse("--peer-range", ranges);
+        var _ = parse("--client-range", clients);
     }
 
-    private List<Cidr> given() {
+    private static List<Cidr> parse(String option, List<String> ranges) {
         var networks = new ArrayList<Cidr>();
         for (String text : ranges) {
             Cidr network = Cidr.parse(text.strip());
             if (network == null) {
                 throw new Failure(
-                        "--peer-range takes an IPv4 network such as 10.1.0.0/16, not '%s'."
-                                .formatted(text));
+                        "%s takes an IPv4 network such as 10.1.0.0/16, not '%s'."
+                                .formatted(option, text));
             }
             networks.add(network);
         }
@@ -63,8 +73,19 @@ final class HostChangeOptions {
             changes.trust(Stream.concat(Stream.of(own), others.stream()).distinct().toList());
             changes.admit(
                     Kind.CONTROL_PLANE,
-                    Opening.ofNode(config.self().basePort(), peers(config.self().host(), others)));
+                    Opening.ofNode(
+                            config.self().basePort(),
+                            peers(config.self().host(), others),
+                            texts(parse("--client-range", clients))));
         }
+    }
+
+    /** Returns whether Docker or Podman answers. */
+    boolean provideEngine(HostService worker) throws IOException {
+        if (!none && worker.hasSystemd() && !UsualEngine.isLikely()) {
+            new HostChanges(worker.files(), worker.progress()).startEngine();
+        }
+        return UsualEngine.isLikely();
     }
 
     void applyForWorker(HostFiles files, Progress progress) throws IOException {
@@ -90,7 +111,7 @@ final class HostChangeOptions {
                 }
             }
         }
-        networks.addAll(given());
+        networks.addAll(parse("--peer-range", ranges));
         for (URI node : nodes) {
             for (InetAddress ip : InetAddress.getAllByName(node.getHost())) {
                 if (ip instanceof Inet4Address
@@ -99,6 +120,10 @@ final class HostChangeOptions {
                 }
             }
         }
+        return texts(networks);
+    }
+
+    private static List<String> texts(List<Cidr> networks) {
         return networks.stream()
                 .map(each -> each.toString().replaceFirst("/32$", ""))
                 .distinct()

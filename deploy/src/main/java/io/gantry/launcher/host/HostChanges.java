@@ -3,17 +3,19 @@ package io.gantry.launcher.host;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.local.Tool;
+import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
 import io.gantry.worker.docker.RegistryTrust;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Makes, prints and undoes the changes outside of Gantry's own files: firewall rules and the
- * engines' trust. Below a root other than {@code /}, it only writes files.
+ * Makes, prints and undoes the changes outside of Gantry's own files: firewall rules, and the
+ * engines' start and trust. Below a root other than {@code /}, it only writes files.
  */
 record HostChanges(HostFiles files, Progress progress) {
 
@@ -27,12 +29,41 @@ record HostChanges(HostFiles files, Progress progress) {
         new RegistryTrust(files.root()).remove().forEach(file -> progress.done("deleted " + file));
     }
 
+    /** Starts an installed engine, now and with the worker. Podman's socket is off by default. */
+    void startEngine() throws IOException {
+        for (String unit : List.of("docker.service", "podman.socket")) {
+            if (Tool.succeeds(List.of(), "systemctl", "start", unit)) {
+                progress.done("ran systemctl start " + unit);
+                HostFiles.write(engineDropIn(), "[Unit]\nWants=" + unit + '\n', HostFiles.PUBLIC);
+                progress.done("wrote " + engineDropIn());
+                return;
+            }
+        }
+    }
+
+    void removeEngine() throws IOException {
+        if (Files.deleteIfExists(engineDropIn())) {
+            progress.done("deleted " + engineDropIn());
+        }
+    }
+
+    private Path engineDropIn() {
+        return files.root().resolve("etc/systemd/system/gantry-worker.service.d/engine.conf");
+    }
+
     void admit(Kind kind, List<Opening> openings) throws IOException {
         if (hasTool("ufw")) {
             ufw().admit(name(kind), openings);
         }
-        if (Files.isDirectory(firewalld().directory()) && firewalld().admit(name(kind), openings)) {
-            reloadFirewalld();
+        if (Files.isDirectory(firewalld().directory())) {
+            firewalld().admit(name(kind), openings);
+            try {
+                reloadFirewalld();
+            } catch (Failure rejected) {
+                // With a file that it rejects, firewalld would start without the operator's rules.
+                var _ = firewalld().remove(name(kind));
+                throw rejected;
+            }
         }
     }
 

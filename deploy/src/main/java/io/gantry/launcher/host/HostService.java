@@ -55,7 +55,7 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
         return service;
     }
 
-    private boolean hasSystemd() {
+    boolean hasSystemd() {
         return files.root().getNameCount() == 0
                 && Files.isDirectory(Path.of("/run/systemd/system"));
     }
@@ -86,7 +86,7 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
 
     /** Stops the service, and keeps it from starting again. */
     void remove() throws IOException {
-        if (hasSystemd()) {
+        if (hasSystemd() && Tool.succeeds(List.of(), "systemctl", "cat", unit())) {
             Tool.run("", List.of("systemctl", "disable", "--now", unit()));
         }
         ProcessId background = hasSystemd() ? null : process();

@@ -140,7 +140,12 @@ public final class JoinCommand implements Callable<Integer> {
             WorkerSetup.requireKeepalived(balancerRange);
             PinnedTrust.Handshake handshake = client.handshake();
             HostOptions.Identity self = host.identity(handshake.localAddress());
-            worker.write(self, handshake.authority(), client.redeem(self.name()), balancerRange);
+            worker.write(
+                    self,
+                    handshake.authority(),
+                    client.redeem(self.name()),
+                    balancerRange,
+                    changes.provideEngine(service));
         }
         changes.applyForWorker(service.files(), service.progress());
         service.progress().done("the worker is registered as " + worker.start());

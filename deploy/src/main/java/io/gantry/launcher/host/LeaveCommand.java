@@ -12,7 +12,10 @@ import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
+import io.gantry.worker.WorkerConfig;
+import io.gantry.worker.docker.UsualEngine;
 import io.gantry.worker.endpoints.EndpointServer;
+import io.gantry.worker.volume.VolumeStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +36,7 @@ public final class LeaveCommand implements Callable<Integer> {
     @Option(
             names = "--force",
             description =
-                    "also stop running tasks, and a node that cannot be removed from the control plane")
+                    "leave in spite of tasks, volumes, or a node that cannot be removed from the control plane")
     private boolean force;
 
     @Option(names = "--root", paramLabel = "DIR", description = "as given to init or join")
@@ -55,12 +58,6 @@ public final class LeaveCommand implements Callable<Integer> {
             throw new Failure("This machine is neither a node nor a worker.");
         }
         Leftovers tasks = kinds.contains(Kind.WORKER) ? leftovers(files) : null;
-        int running = tasks == null || force ? 0 : tasks.running();
-        if (running > 0) {
-            throw new Failure(
-                    "The worker runs %d containers. Move its tasks with \"gantry drain\", or stop them with --force."
-                            .formatted(running));
-        }
         if (kinds.contains(Kind.CONTROL_PLANE)) {
             removeMember(HostService.of(files, Kind.CONTROL_PLANE, progress));
         }
@@ -75,16 +72,39 @@ public final class LeaveCommand implements Callable<Integer> {
             changes.removeRules(kind);
         }
         changes.removeTrust();
+        changes.removeEngine();
         for (Path kept : files.moveAside(Instant.now())) {
-            progress.done("kept the old files in %s; you can delete it".formatted(kept));
+            progress.done("kept the old files in %s".formatted(kept));
         }
         if (tasks != null) {
             System.out.println("Now revoke this worker's key: gantry workers revoke NAME");
         }
     }
 
-    private static Leftovers leftovers(HostFiles files) {
-        return Leftovers.of(NodeSettings.readWorker(files.config(Kind.WORKER)));
+    /** Without --force, fails if the worker has tasks or volumes. */
+    private Leftovers leftovers(HostFiles files) throws IOException {
+        WorkerConfig config = NodeSettings.readWorker(files.config(Kind.WORKER));
+        Leftovers tasks = Leftovers.of(config);
+        if (force) {
+            return tasks;
+        }
+        if (config.engine() == WorkerConfig.Engine.DOCKER && !UsualEngine.isLikely()) {
+            throw new Failure(
+                    "The container engine does not answer. Start it, or leave its containers behind with --force.");
+        }
+        int running = tasks.running();
+        if (running > 0) {
+            throw new Failure(
+                    "The worker runs %d containers. Move its tasks with \"gantry drain\", or stop them with --force."
+                            .formatted(running));
+        }
+        List<String> volumes = VolumeStore.volumeIds(config.volumes().directory());
+        if (!volumes.isEmpty()) {
+            throw new Failure(
+                    "The worker holds the volumes %s. Wait until they have moved, or snapshot and delete them, or use --force."
+                            .formatted(String.join(", ", volumes)));
+        }
+        return tasks;
     }
 
     private void removeMember(HostService service) throws IOException {

@@ -7,6 +7,7 @@ import io.gantry.worker.network.DnsListener;
 import io.gantry.worker.network.NetworkSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Packets that a host firewall must admit. An empty member matches any.
@@ -22,10 +23,13 @@ record Opening(
     private static final List<String> TRANSPORTS = List.of("tcp", "udp");
     private static final int DNS_PORT = 53;
 
-    /** The API for any client; Raft and Hazelcast for the networks of the other machines. */
-    static List<Opening> ofNode(int port, List<String> peers) {
+    /**
+     * Raft and Hazelcast for the peers; the API also for the clients, or for all if none is named.
+     */
+    static List<Opening> ofNode(int port, List<String> peers, List<String> clients) {
         var openings = new ArrayList<Opening>();
-        openings.add(new Opening("", "", "", "tcp", port, port));
+        (clients.isEmpty() ? Stream.of("") : Stream.concat(peers.stream(), clients.stream()))
+                .forEach(from -> openings.add(new Opening("", from, "", "tcp", port, port)));
         peers.forEach(peer -> openings.add(new Opening("", peer, "", "tcp", port + 1, port + 2)));
         return openings;
     }

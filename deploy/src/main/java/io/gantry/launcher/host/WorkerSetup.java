@@ -27,7 +27,8 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
             HostOptions.Identity self,
             X509Certificate authority,
             JoinClient.Grant grant,
-            @Nullable String balancerRange)
+            @Nullable String balancerRange,
+            boolean hasEngine)
             throws IOException {
         files.writeAuthority(authority);
         HostFiles.write(
@@ -46,6 +47,10 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
         settings.put("region", grant.region());
         settings.put("cluster", grant.cluster());
         settings.put("data-dir", files.data(Kind.WORKER).toString());
+        if (hasEngine) {
+            // With "auto", a boot at which the engine fails would run tasks as plain processes.
+            settings.put("engine", "docker");
+        }
         settings.put("awsvpc", "auto");
         settings.put("tunnel-address", self.ip().getHostAddress());
         if (balancerRange != null) {

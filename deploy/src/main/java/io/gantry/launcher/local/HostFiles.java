@@ -151,7 +151,7 @@ public record HostFiles(Path root) {
 
     public static Failure existing(Path file) {
         return new Failure(
-                "%s belongs to an existing installation. Nothing was changed; to start again, run \"gantry leave\"."
+                "%s belongs to an existing installation. Nothing was changed; to start again, run \"gantry leave\", or move it away."
                         .formatted(file));
     }
 

@@ -6,6 +6,7 @@ import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
 import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.dataplane.DataPlaneProcess;
+import io.gantry.worker.docker.UsualEngine;
 import io.gantry.worker.efs.EfsMounts;
 import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.network.DataPlane;
@@ -66,9 +67,13 @@ public final class Leftovers {
 
     /** Those of a worker that "gantry join" has set up. */
     public static Leftovers of(WorkerConfig config) {
+        String[] processes = config.dataDirectory().resolve("processes").toFile().list();
         boolean containers =
                 config.engine() != WorkerConfig.Engine.PROCESS
-                        && !Files.exists(config.dataDirectory().resolve("processes"));
+                        && UsualEngine.isLikely()
+                        && (config.engine() == WorkerConfig.Engine.DOCKER
+                                || processes == null
+                                || processes.length == 0);
         return new Leftovers(
                 containers ? EngineKind.DOCKER : EngineKind.PROCESS,
                 List.of(

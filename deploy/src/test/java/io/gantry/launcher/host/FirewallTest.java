@@ -65,6 +65,17 @@ class FirewallTest {
     }
 
     @Test
+    void aRangeOfClientsClosesTheApiToAllOthersButPeers() {
+        ufw("(None)\n")
+                .admit("n", Opening.ofNode(8700, List.of("10.0.0.0/24"), List.of("10.9.0.0/16")));
+        assertThat(commands)
+                .containsExactlyInAnyOrder(
+                        "allow from 10.9.0.0/16 to any port 8700 proto tcp comment n",
+                        "allow from 10.0.0.0/24 to any port 8700 proto tcp comment n",
+                        "allow from 10.0.0.0/24 to any port 8701:8702 proto tcp comment n");
+    }
+
+    @Test
     void theOperatorsRulesOfUfwAreNeitherTakenOverNorDeleted() {
         Ufw ufw =
                 ufw(
@@ -73,7 +84,7 @@ class FirewallTest {
                         ufw allow from 10.0.0.0/24 to any port 8701:8702 proto tcp comment 'gantry-node'
                         ufw allow in on gvpc+ to any port 53 proto udp comment 'gantry-worker'
                         """);
-        ufw.admit("gantry-node", Opening.ofNode(8700, List.of("10.0.0.0/24")));
+        ufw.admit("gantry-node", Opening.ofNode(8700, List.of("10.0.0.0/24"), List.of()));
         assertThat(commands).isEmpty();
         ufw.remove("gantry-node");
         assertThat(commands)
@@ -83,11 +94,8 @@ class FirewallTest {
     @Test
     void firewalldKeepsEarlierNetworksAndIsLeftAsItWas(@TempDir Path directory) throws IOException {
         var firewalld = new Firewalld(directory, progress);
-        assertThat(firewalld.admit("gantry-node", Opening.ofNode(8700, List.of("10.1.0.0/16"))))
-                .isTrue();
-        assertThat(firewalld.admit("gantry-node", Opening.ofNode(8700, List.of("10.0.0.7"))))
-                .isTrue();
-        assertThat(firewalld.admit("gantry-node", Opening.ofNode(8700, List.of()))).isFalse();
+        firewalld.admit("gantry-node", Opening.ofNode(8700, List.of("10.1.0.0/16"), List.of()));
+        firewalld.admit("gantry-node", Opening.ofNode(8700, List.of("10.0.0.7"), List.of()));
         assertThat(directory.resolve("policies/gantry-node.xml"))
                 .hasContent(
                         """
@@ -100,8 +108,8 @@ class FirewallTest {
                         </policy>
                         """);
 
-        assertThat(firewalld.admit("gantry-worker", WORKER)).isTrue();
-        assertThat(directory.resolve("zones/gantry-worker.xml"))
+        firewalld.admit("gantry-worker", WORKER);
+        assertThat(directory.resolve("zones/gantry-worker-vpc.xml"))
                 .content()
                 .contains("gvpc+", "51679");
         assertThat(firewalld.remove("gantry-node") && firewalld.remove("gantry-worker")).isTrue();

@@ -27,7 +27,7 @@ public final class KnownNodes {
     private final Path file;
     private final List<URI> configured;
     private final CopyOnWriteArrayList<URI> endpoints;
-    private List<URI> stored;
+    private volatile List<URI> stored;
 
     public KnownNodes(List<URI> configured, Path file) {
         this.file = file;
@@ -55,6 +55,12 @@ public final class KnownNodes {
      */
     public List<URI> endpoints() {
         return Collections.unmodifiableList(endpoints);
+    }
+
+    /** The nodes that the control plane has named last; else the configured endpoints. */
+    public List<URI> current() {
+        List<URI> nodes = stored;
+        return nodes.isEmpty() ? configured : nodes;
     }
 
     /** Takes the HOST:PORT of all current nodes. Blocks. */

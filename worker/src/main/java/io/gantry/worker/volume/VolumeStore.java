@@ -61,6 +61,11 @@ public final class VolumeStore {
         temporary = settings.directory().resolve("tmp");
     }
 
+    /** The ids of the volumes that have an image in a {@code volume-dir}. */
+    public static List<String> volumeIds(Path directory) throws IOException {
+        return keys(directory.resolve("images")).stream().map(VolumeKey::id).distinct().toList();
+    }
+
     /** Unmounts and locks the volumes in the {@code volume-dir} of a stopped worker. */
     public static void unmountAll(Path directory) throws IOException, InterruptedException {
         unmountAll(directory, new Cryptsetup());
@@ -111,6 +116,10 @@ public final class VolumeStore {
     }
 
     List<VolumeKey> keys() throws IOException {
+        return keys(images);
+    }
+
+    private static List<VolumeKey> keys(Path images) throws IOException {
         return list(images).stream().flatMap(path -> Stream.ofNullable(key(path))).toList();
     }
 
