@@ -1,12 +1,12 @@
 package io.gantry.system;
 
+import static io.gantry.system.VmWebStack.PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -23,7 +23,6 @@ import tools.jackson.databind.JsonNode;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RealHostsIT {
-    private static final String PAGE = "release 1 on ";
     private static final String WIREGUARD = ".8704: UDP";
     private static final String VXLAN = ".8703: UDP";
     private static final Map<String, ?> VOLUME =
@@ -32,7 +31,7 @@ final class RealHostsIT {
     private VmInstallation installation;
     private Host lan;
     private VmTasks tasks;
-    private String balancer;
+    private VmWebStack web;
 
     @BeforeAll
     void install() throws IOException {
@@ -40,25 +39,7 @@ final class RealHostsIT {
         lan = installation.lan;
         installation.start();
         tasks = new VmTasks(installation);
-        Path tools = TestTools.environment("terraform-6");
-        lan.run(
-                "cp",
-                "-R",
-                Path.of("../examples/terraform/web").toAbsolutePath().toString(),
-                "web");
-        balancer =
-                lan.run(
-                                "sh",
-                                "-ec",
-                                """
-                                cd web
-                                "$0/bin/tofu" init -plugin-dir="$0/plugins" >&2
-                                "$0/bin/tofu" apply -no-color -auto-approve -var "image=$1" >../apply.log
-                                "$0/bin/tofu" output -raw url
-                                """,
-                                tools.toString(),
-                                VmInstallation.IMAGE)
-                        .replaceFirst("(?s).*http://([0-9.]+).*", "$1");
+        web = new VmWebStack(installation);
     }
 
     @AfterAll
@@ -66,67 +47,14 @@ final class RealHostsIT {
         installation.close();
     }
 
-    private String page() {
-        return lan.attempt("curl", "-sS", "-m", "10", "http://" + balancer).output();
-    }
-
-    /** The tasks are on both machines, so this needs the tunnel. */
-    private void awaitBothTasks() {
-        var pages = new HashSet<String>();
-        Patiently.awaitSlowly(
-                "answers of two tasks",
-                VirtualMachine.LIMIT,
-                () -> {
-                    for (int request = 0; request < 4; request++) {
-                        String page = page();
-                        if (!page.startsWith(PAGE)) {
-                            pages.clear();
-                            return false;
-                        }
-                        pages.add(page);
-                    }
-                    return pages.size() >= 2;
-                });
-    }
-
-    private List<VirtualMachine> holders() {
-        return installation.machines.stream()
-                .filter(machine -> machine.run("ip -4 address").contains(' ' + balancer + '/'))
-                .toList();
-    }
-
-    private JsonNode webTasks() {
-        return installation.aws("ecs", "list-tasks", "--cluster=web");
-    }
-
     @Test
     @Order(1)
     @Tag("vm")
     void theWebStackAnswersAtOneMachineAndItsTunnelIsEncrypted() {
-        awaitBothTasks();
+        web.awaitBothTasks();
         Patiently.awaitSlowly(
-                "one holder of the address", Patiently.LIMIT, () -> holders().size() == 1);
-        assertThat(capture()).contains(WIREGUARD).doesNotContain(PAGE, "HTTP/1", VXLAN);
-    }
-
-    /** What the machines send each other while both tasks answer. */
-    private String capture() {
-        lan.run("rm", "-f", "capture.log");
-        Host.Daemon capture =
-                lan.start(
-                        "capture",
-                        "tcpdump",
-                        "-lnA",
-                        "-Zroot",
-                        "-i",
-                        "vm1",
-                        "host 10.99.0.11 and host 10.99.0.12");
-        Patiently.awaitTrue(
-                "the capture", () -> lan.run("cat", "capture.log").contains("listening"));
-        awaitBothTasks();
-        awaitBothTasks();
-        capture.stop();
-        return lan.run("cat", "capture.log");
+                "one holder of the address", Patiently.LIMIT, () -> web.holders().size() == 1);
+        assertThat(web.capture()).contains(WIREGUARD).doesNotContain(PAGE, "HTTP/1", VXLAN);
     }
 
     @Test
@@ -159,10 +87,7 @@ final class RealHostsIT {
     @Tag("vm")
     void anEncryptedVolumeIsSnapshottedOnOneMachineAndRestoredOnTheOther() {
         VirtualMachine first = installation.machines.getFirst();
-        tasks.register(
-                "write",
-                "echo confidential-text >/data/file; sync; grep /data /proc/mounts",
-                VOLUME);
+        tasks.register("write", "echo confidential-text >/data/file; sync; echo written", VOLUME);
         tasks.register("read", "cat /data/file", VOLUME);
         String writer =
                 tasks.start(
@@ -171,7 +96,14 @@ final class RealHostsIT {
                         tasks.network,
                         volume(
                                 "sizeInGiB=1,filesystemType=ext4,terminationPolicy={deleteOnTermination=false}"));
-        assertThat(tasks.awaitOutput(writer)).startsWith("/dev/mapper/");
+        tasks.awaitOutput(writer);
+        first.run("cryptsetup isLuks $(find /var/lib/gantry -xdev -name encrypted.img)");
+        assertThat(
+                        first.attempt(
+                                        "find /var/lib/gantry -xdev -name '*.img' | xargs tar -cSf- | grep -c confidential-text")
+                                .output()
+                                .lines())
+                .contains("0");
         String volume =
                 installation.aws("ec2", "describe-volumes").at("/Volumes/0/VolumeId").asString();
         String snapshot =
@@ -196,58 +128,76 @@ final class RealHostsIT {
     void aFargateTaskHasItsLimitsUnderCgroupV2() {
         tasks.register(
                 "limits",
-                "cd /sys/fs/cgroup; echo $(ulimit -n) $(cat pids.max); sleep 30",
+                "echo $(ulimit -n) $(cat /sys/fs/cgroup/pids.max); until [ -e /go ]; do sleep 1; done; exec tail /dev/zero",
                 Map.of("requiresCompatibilities", List.of("FARGATE")));
-        assertThat(tasks.awaitOutput(tasks.runOnFargate("limits"))).matches("65535 [0-9]+");
-        for (VirtualMachine machine : installation.machines) {
-            assertThat(
-                            machine.run(
-                                    "cd /sys/fs/cgroup; cat ecstasks.slice/*/cpu.max ecstasks.slice/*/memory.max"))
-                    .contains("25000 100000", "536870912");
-        }
+        String task = tasks.runOnFargate("limits");
+        Patiently.awaitSlowly(
+                "the task's output", VirtualMachine.LIMIT, () -> !tasks.output(task).isEmpty());
+        assertThat(tasks.output(task)).isEqualTo("65535 2048");
+        String slice =
+                "/sys/fs/cgroup/ecstasks.slice/ecstasks-" + task.replaceFirst(".*/", "") + ".slice";
+        VirtualMachine machine =
+                installation.machines.stream()
+                        .filter(each -> each.attempt("test -d " + slice).code() == 0)
+                        .findFirst()
+                        .orElseThrow();
+        assertThat(machine.run("cd " + slice + "; cat cpu.max memory.max").lines())
+                .containsExactly("25000 100000", "536870912");
+
+        machine.run("docker exec $(docker ps -q -f name=limits.*main) touch /go");
+        assertThat(tasks.awaitStop(task).at("/containers/0/reason").asString())
+                .startsWith("OutOfMemoryError");
     }
 
     @Test
     @Order(5)
     @Tag("vm")
     void theStackOutlivesAFlushAndAReloadOfTheFirewalls() {
-        JsonNode before = webTasks();
+        JsonNode before = web.tasks();
         installation.machines.getFirst().run("nft flush ruleset; ufw --force enable");
         installation.machines.getLast().run("nft flush ruleset; firewall-cmd --reload");
-        awaitBothTasks();
-        assertThat(webTasks()).isEqualTo(before);
+        web.awaitBothTasks();
+        assertThat(web.tasks()).isEqualTo(before);
     }
 
     @Test
     @Order(6)
     @Tag("vm")
-    void noMachineHasAFinding() {
+    void noMachineHasAFindingAndPodmanTrustsTheRegistryToo() {
         installation.onBoth(
                 machine ->
                         assertThat(machine.run("gantry doctor"))
                                 .containsPattern(
                                         "ok +kernel, cgroups, engine, registry, tools.*tunnel"));
         assertThat(lan.run(Host.gantry("workers"))).contains("ip-10-99-0-11", "ip-10-99-0-12");
+        installation
+                .machines
+                .getLast()
+                .run(
+                        "podman pull --creds AWS:%s %s"
+                                .formatted(
+                                        lan.run("aws", "ecr", "get-login-password").strip(),
+                                        VmInstallation.IMAGE));
     }
 
     @Test
     @Order(7)
     @Tag("vm")
     void encryptionIsSwitchedOffAndOnWithoutALostRequest() {
-        awaitBothTasks();
+        web.awaitBothTasks();
         Host.Daemon load =
                 lan.start(
                         "load",
                         "sh",
                         "-c",
                         "while sleep 0.2; do curl -s -m 20 -o /dev/null -w '%{http_code}\\n' http://$0; done",
-                        balancer);
+                        web.balancer);
         installation.setOnNode("traffic-encryption", false);
         Patiently.awaitSlowly(
-                "plain traffic", VirtualMachine.LIMIT, () -> capture().contains(PAGE));
+                "plain traffic", VirtualMachine.LIMIT, () -> web.capture().contains(PAGE));
         installation.setOnNode("traffic-encryption", true);
         Patiently.awaitSlowly(
-                "encrypted traffic", VirtualMachine.LIMIT, () -> !capture().contains(VXLAN));
+                "encrypted traffic", VirtualMachine.LIMIT, () -> !web.capture().contains(VXLAN));
         load.stop();
         assertThat(lan.run("cat", "load.log").lines()).hasSizeGreaterThan(20).containsOnly("200");
     }
@@ -320,7 +270,7 @@ final class RealHostsIT {
     @Order(9)
     @Tag("vm")
     void anUpgradeOfThePackageRestartsNoTask() throws IOException {
-        JsonNode before = webTasks();
+        JsonNode before = web.tasks();
         VirtualMachine machine = installation.machines.getFirst();
         String containers = machine.run("docker ps -q");
         String release = machine.run("readlink /opt/gantry");
@@ -336,18 +286,31 @@ final class RealHostsIT {
                 "the new worker",
                 VirtualMachine.LIMIT,
                 () -> {
-                    assertThat(page()).startsWith(PAGE);
+                    assertThat(web.page()).startsWith(PAGE);
                     return machine.run(
                                     "journalctl -o cat _PID=$(systemctl show --value -p MainPID gantry-worker)")
                             .contains("connected");
                 });
-        awaitBothTasks();
+        web.awaitBothTasks();
         assertThat(machine.run("docker ps -q")).isEqualTo(containers);
-        assertThat(webTasks()).isEqualTo(before);
+        assertThat(web.tasks()).isEqualTo(before);
     }
 
     @Test
     @Order(10)
+    @Tag("vm-power")
+    void theStackComesBackAfterARestartOfTheNetworkAndTheEngine() {
+        web.awaitBothTasks();
+        JsonNode before = web.tasks();
+        installation.onBoth(machine -> machine.run("systemctl restart systemd-networkd"));
+        web.awaitBothTasks();
+        assertThat(web.tasks()).isEqualTo(before);
+        installation.onBoth(machine -> machine.run("systemctl restart docker"));
+        web.awaitBothTasks();
+    }
+
+    @Test
+    @Order(11)
     @Tag("vm-power")
     void theStackAndAVolumesSyncedDataOutlivePowerCuts() throws IOException {
         tasks.register(
@@ -367,12 +330,13 @@ final class RealHostsIT {
                 "the first start",
                 VirtualMachine.LIMIT,
                 () -> tasks.output("").contains("start 1"));
-        awaitBothTasks();
+        web.awaitBothTasks();
 
-        VirtualMachine holder = holders().getFirst();
+        assertThat(web.holders()).hasSize(1);
+        VirtualMachine holder = web.holders().getFirst();
         holder.cutPower();
         Patiently.awaitSlowly(
-                "the other machine's answer", Patiently.LIMIT, () -> page().startsWith(PAGE));
+                "the other machine's answer", Patiently.LIMIT, () -> web.page().startsWith(PAGE));
 
         for (VirtualMachine machine : installation.machines) {
             if (!machine.equals(holder)) {
@@ -381,7 +345,7 @@ final class RealHostsIT {
             machine.powerOn();
         }
         installation.onBoth(VirtualMachine::awaitBoot);
-        awaitBothTasks();
+        web.awaitBothTasks();
         Patiently.awaitSlowly(
                 "the second start",
                 VirtualMachine.LIMIT,
@@ -389,7 +353,7 @@ final class RealHostsIT {
     }
 
     @Test
-    @Order(11)
+    @Order(12)
     @Tag("vm-power")
     void aRevokedWorkerIsNoPeerAnyMore() {
         VirtualMachine first = installation.machines.getFirst();
@@ -400,11 +364,13 @@ final class RealHostsIT {
         Patiently.awaitSlowly(
                 "the peer's removal",
                 Patiently.LIMIT,
-                () -> !first.attempt(peers).output().contains(second));
+                () ->
+                        !first.run("test ! -e /run/netns/gantry-8703-wg || " + peers)
+                                .contains(second));
     }
 
     @Test
-    @Order(12)
+    @Order(13)
     @Tag("vm-power")
     void leaveUndoesTheChangesToTheHost() {
         installation.onBoth(

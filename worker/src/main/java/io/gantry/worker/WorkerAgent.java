@@ -305,7 +305,7 @@ public final class WorkerAgent implements AutoCloseable {
         checks =
                 new WorkerChecks(
                         config,
-                        nodes.endpoints(),
+                        nodes,
                         tasks,
                         networks,
                         usesEngine ? journal.identity().agentId() : null);

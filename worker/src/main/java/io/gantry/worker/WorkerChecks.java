@@ -1,7 +1,5 @@
 package io.gantry.worker;
 
-import io.gantry.common.doctor.Finding;
-import io.gantry.common.doctor.HostCheck;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.LocalTask;
@@ -10,12 +8,14 @@ import io.gantry.worker.doctor.CheckRounds;
 import io.gantry.worker.doctor.HostChecks;
 import io.gantry.worker.doctor.HostChecks.EngineUse;
 import io.gantry.worker.network.VpcNetworks;
+import io.gantry.worker.session.KnownNodes;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,22 +32,24 @@ public final class WorkerChecks implements AutoCloseable {
      */
     WorkerChecks(
             WorkerConfig config,
-            List<URI> nodes,
+            KnownNodes nodes,
             WorkerLogic logic,
             @Nullable VpcNetworks networks,
             @Nullable String agentId) {
-        HostChecks checks =
-                checks(config, agentId == null ? EngineUse.NONE : EngineUse.REQUIRED, nodes);
+        EngineUse engine = agentId == null ? EngineUse.NONE : EngineUse.REQUIRED;
+        Supplier<HostChecks> checks = () -> checks(config, engine, nodes.current());
         rounds =
                 new CheckRounds(
                         new CheckRounds.Parts(
                                 () ->
                                         Stream.concat(
-                                                        checks.cheap().stream(),
-                                                        networkFindings(networks))
+                                                        checks.get().cheap().stream(),
+                                                        networks == null
+                                                                ? Stream.empty()
+                                                                : networks.findings().stream())
                                                 .toList(),
-                                checks::costly,
-                                checks::apiProbes,
+                                () -> checks.get().costly(),
+                                () -> checks.get().apiProbes(),
                                 () -> namespaces(logic, networks, agentId),
                                 logic::report),
                         config.network(),
@@ -66,7 +68,7 @@ public final class WorkerChecks implements AutoCloseable {
                     case DOCKER -> EngineUse.REQUIRED;
                     case PROCESS -> EngineUse.NONE;
                 },
-                WorkerAgent.knownNodes(config).endpoints());
+                WorkerAgent.knownNodes(config).current());
     }
 
     private static HostChecks checks(WorkerConfig config, EngineUse engine, List<URI> nodes) {
@@ -75,17 +77,6 @@ public final class WorkerChecks implements AutoCloseable {
                 engine,
                 List.of(config.dataDirectory().toAbsolutePath(), config.volumes().directory()),
                 nodes);
-    }
-
-    /** Each of their sentences ends with a colon and the fix. */
-    private static Stream<Finding> networkFindings(@Nullable VpcNetworks networks) {
-        return (networks == null ? List.<String>of() : networks.findings())
-                .stream()
-                        .map(
-                                sentence ->
-                                        HostCheck.NETWORK.warning(
-                                                sentence.replaceFirst("(?s)(.*): .*", "$1"),
-                                                sentence.replaceFirst("(?s).*: ", "")));
     }
 
     private static Map<String, Path> namespaces(
@@ -101,10 +92,16 @@ public final class WorkerChecks implements AutoCloseable {
         }
         if (agentId != null && !running.isEmpty()) {
             try (var engine = new EngineChecks()) {
-                Path namespace = engine.bridgeNamespace(agentId);
-                if (namespace != null) {
-                    found.put("bridge", namespace);
-                }
+                // A null value adds nothing.
+                found.computeIfAbsent("bridge", _ -> engine.bridgeNamespace(agentId));
+                running.stream()
+                        .map(LocalTask::spec)
+                        .filter(task -> !task.elasticNetworkInterfaces().isEmpty())
+                        .findFirst()
+                        .ifPresent(
+                                task ->
+                                        found.computeIfAbsent(
+                                                "awsvpc", _ -> engine.awsvpcNamespace(task.arn())));
             }
         }
         return found;

@@ -204,6 +204,11 @@ final class MachineChecks {
                     "the clock differs from the node's by more than 5 minutes: " + error,
                     ClockSkew.REMEDY);
         }
+        if (error.contains("Only keys of the account")) {
+            return HostCheck.NODES.warning(
+                    "the nodes show no findings to a worker of another account",
+                    "ask the installation's operator for the output of \"gantry status\"");
+        }
         // Release 0.2.0 lacks the calls, and denies a worker's key all that it does not know.
         return error.contains("There is no call") || error.contains("gantry:OwnFindings")
                 ? HostCheck.NODES.warning(

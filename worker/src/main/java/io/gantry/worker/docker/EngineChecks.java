@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the engine over a connection of its own. */
@@ -133,18 +134,32 @@ public final class EngineChecks implements AutoCloseable {
 
     /** The network namespace of one of a worker's containers on the default bridge, if any. */
     public @Nullable Path bridgeNamespace(String agentId) {
+        return namespace(Map.of(DockerLabels.AGENT, agentId), Set.of("bridge", "podman")::contains);
+    }
+
+    /** The network namespace of a task whose awsvpc is enforced; null for any other. */
+    public @Nullable Path awsvpcNamespace(String taskArn) {
+        return namespace(
+                Map.of(
+                        DockerLabels.TASK_ARN,
+                        taskArn,
+                        DockerLabels.CONTAINER_NAME,
+                        PauseContainers.NAME),
+                "none"::equals);
+    }
+
+    private @Nullable Path namespace(Map<String, String> labels, Predicate<String> network) {
         try {
             for (Container container :
                     client.listContainersCmd()
-                            .withLabelFilter(Map.of(DockerLabels.AGENT, agentId))
+                            .withLabelFilter(labels)
                             .withStatusFilter(List.of("running"))
                             .withLimit(MAX_LISTED)
                             .exec()) {
                 var networks = container.getNetworkSettings();
                 if (local
                         && networks != null
-                        && networks.getNetworks().keySet().stream()
-                                .anyMatch(Set.of("bridge", "podman")::contains)) {
+                        && networks.getNetworks().keySet().stream().anyMatch(network)) {
                     String key =
                             client.inspectContainerCmd(container.getId())
                                     .exec()

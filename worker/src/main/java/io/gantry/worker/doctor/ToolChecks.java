@@ -44,7 +44,8 @@ record ToolChecks(Function<String, @Nullable Path> programs) {
                     new Tool(
                             "cryptsetup-bin", "cryptsetup", "--version", 2, 6, "encrypted volumes"),
                     new Tool("restic", "restic", "version", 0, 14, "snapshots and backups"),
-                    new Tool("bindfs", "bindfs", "--version", 1, 14, "PosixUser on EFS"));
+                    new Tool("bindfs", "bindfs", "--version", 1, 14, "PosixUser on EFS"),
+                    new Tool("fuse3", "fusermount", "--version", 2, 9, "PosixUser on EFS"));
 
     /** The findings; {@code awsvpc} is the severity of lacking what awsvpc needs. */
     List<Finding> run(Severity awsvpc) {

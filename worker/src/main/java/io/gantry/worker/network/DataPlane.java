@@ -1,6 +1,7 @@
 package io.gantry.worker.network;
 
 import io.gantry.common.dns.DnsConfig;
+import io.gantry.common.doctor.Finding;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.common.traffic.BalancerNode;
@@ -157,7 +158,7 @@ public final class DataPlane {
      *
      * @return what keeps traffic from being encrypted
      */
-    List<String> pollEncryption() throws IOException {
+    List<Finding> pollEncryption() throws IOException {
         encryption.poll();
         return encryption.findings();
     }

@@ -1,5 +1,7 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.doctor.Finding;
+import io.gantry.common.doctor.HostCheck;
 import io.gantry.common.time.Timers;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,7 +21,7 @@ final class HostMonitor {
     private boolean scheduled;
     private @Nullable Thread choosing;
     private volatile @Nullable String resolver;
-    private volatile List<String> findings = List.of();
+    private volatile List<Finding> findings = List.of();
 
     HostMonitor(Timers loop) {
         this.loop = loop;
@@ -44,7 +46,7 @@ final class HostMonitor {
         if (choosing == null || !choosing.isAlive()) {
             choosing = Thread.startVirtualThread(this::chooseResolver);
         }
-        List<String> found = new ArrayList<>();
+        List<Finding> found = new ArrayList<>();
         try {
             plane.repair();
             found.addAll(plane.pollEncryption());
@@ -52,17 +54,22 @@ final class HostMonitor {
                     .forEach(
                             (address, mac) ->
                                     found.add(
-                                            "this machine and %s both hold the balancer address %s: admit VRRP (IP protocol 112 to 224.0.0.178) between the workers, or free the address"
-                                                    .formatted(mac, address)));
+                                            HostCheck.NETWORK.error(
+                                                    "this machine and %s both hold the balancer address %s"
+                                                            .formatted(mac, address),
+                                                    "admit VRRP (IP protocol 112 to 224.0.0.178) between the workers, or free "
+                                                            + address)));
         } catch (IOException failure) {
             found.add(
-                    "the host's rules and routes cannot be checked (%s): see the worker's log"
-                            .formatted(failure.getMessage()));
+                    HostCheck.NETWORK.warning(
+                            "the host's rules and routes cannot be checked: "
+                                    + failure.getMessage(),
+                            "see the worker's log"));
         }
         reconcile.run();
         found.stream()
                 .filter(finding -> !findings.contains(finding))
-                .forEach(finding -> log.atWarn().log(finding));
+                .forEach(finding -> log.atWarn().log(finding.message()));
         findings = List.copyOf(found);
     }
 
@@ -78,14 +85,16 @@ final class HostMonitor {
         }
     }
 
-    /** The name server for tasks; null if the host has none. */
-    @Nullable String resolver() throws IOException {
-        String chosen = resolver;
-        return chosen != null ? chosen : HostNetwork.resolvers().stream().findFirst().orElse(null);
+    /** The name server for tasks; null if the host has none. The first call may block. */
+    @Nullable String resolver() {
+        if (resolver == null) {
+            chooseResolver();
+        }
+        return resolver;
     }
 
     /** May be called from any thread. */
-    List<String> findings() {
+    List<Finding> findings() {
         return findings;
     }
 }

@@ -1,5 +1,7 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.doctor.Finding;
+import io.gantry.common.doctor.HostCheck;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -166,11 +168,13 @@ final class TrafficEncryption {
         announcing = true;
     }
 
-    /** What keeps traffic from being encrypted, as sentences. */
-    List<String> findings() {
+    /** What keeps traffic from being encrypted. */
+    List<Finding> findings() {
         if (enabled && identity == null && !tunnel.isLoopback()) {
             return List.of(
-                    "this worker's traffic is not encrypted: install wireguard-tools and a kernel with WireGuard and IPv6, and restart the worker");
+                    HostCheck.NETWORK.warning(
+                            "this worker's traffic is not encrypted",
+                            "install wireguard-tools and a kernel with WireGuard and IPv6, and restart the worker"));
         }
         return peers.stream()
                 .filter(
@@ -180,11 +184,14 @@ final class TrafficEncryption {
                                                 >= MAX_SILENT_POLLS)
                 .map(
                         peer ->
-                                "the worker at %s does not answer through WireGuard: start it, or admit UDP port %d there and %d here"
-                                        .formatted(
-                                                peer.tunnel().address(),
-                                                peer.tunnel().wireGuardPort(),
-                                                tunnel.wireGuardPort()))
+                                HostCheck.NETWORK.error(
+                                        "the worker at %s does not answer through WireGuard"
+                                                .formatted(peer.tunnel().address()),
+                                        "start that worker, or admit UDP port %d at %s and %d here"
+                                                .formatted(
+                                                        peer.tunnel().wireGuardPort(),
+                                                        peer.tunnel().address(),
+                                                        tunnel.wireGuardPort())))
                 .toList();
     }
 }

@@ -3,6 +3,8 @@ package io.gantry.worker.network;
 import io.gantry.common.acs.AcsNetworkInterface;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.dns.DnsConfig;
+import io.gantry.common.doctor.Finding;
+import io.gantry.common.doctor.HostCheck;
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
@@ -224,9 +226,18 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         reconcile();
     }
 
-    /** The problems of this worker's network that it cannot repair, as sentences. */
-    public List<String> findings() {
-        return monitor.findings();
+    /** The problems of this worker's network that it cannot repair. */
+    public List<Finding> findings() {
+        var findings = new ArrayList<>(monitor.findings());
+        applied.errors()
+                .forEach(
+                        (subject, error) ->
+                                findings.add(
+                                        HostCheck.NETWORK.error(
+                                                "the network of %s is not applied: %s"
+                                                        .formatted(subject, error),
+                                                "remove the cause on this machine; the worker keeps retrying")));
+        return findings;
     }
 
     private void retry() {

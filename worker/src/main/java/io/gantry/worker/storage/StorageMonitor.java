@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops a task that exceeds its ephemeral storage, and the largest one on a disk that is nearly
- * full.
+ * Stops a task that exceeds its ephemeral storage, and the largest growing one on a disk that is
+ * nearly full.
  */
 public final class StorageMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StorageMonitor.class);
@@ -116,7 +116,7 @@ public final class StorageMonitor implements AutoCloseable {
         }
     }
 
-    /** Enforces the task's limit, and tells whether it holds much of a disk that is nearly full. */
+    /** Enforces the task's limit, and tells whether it is filling a disk that is nearly full. */
     private boolean check(Task task) {
         List<DiskSpace> disks =
                 task.directories.stream().map(space).filter(Objects::nonNull).toList();
@@ -143,6 +143,7 @@ public final class StorageMonitor implements AutoCloseable {
             task.hasNewDirectories = false;
             usage = StorageUsage.measured(measure(task), free, now);
         }
+        boolean grew = task.usage != null && usage.bytes() > task.bytes();
         task.usage = usage;
         if (!task.stopping && usage.bytes() > task.limitBytes) {
             stop(
@@ -150,7 +151,7 @@ public final class StorageMonitor implements AutoCloseable {
                     "the task uses %d MiB of ephemeral storage, and its limit is %d MiB"
                             .formatted(usage.bytes() >> 20, task.limitBytes >> 20));
         }
-        return usage.bytes() > reserve;
+        return usage.bytes() > reserve && (grew || task.stopping);
     }
 
     private static long reserve(DiskSpace disk) {

@@ -22,27 +22,44 @@ final class TaskFiles {
     /** The allocated bytes, with those of files that the containers have deleted and hold open. */
     static long bytes(Collection<String> containerIds, Collection<Path> directories)
             throws IOException {
-        List<Path> paths = new ArrayList<>(directories);
-        paths.addAll(deletedFiles(containerIds, directories));
-        Process du = start(List.of("du", "-Dskxc", "--files0-from=-"));
-        Thread.ofPlatform().daemon().start(() -> send(paths, du));
         // du fails for a file that vanishes meanwhile, and still prints the total.
-        try (BufferedReader output = du.inputReader()) {
-            String total =
-                    output.lines()
-                            .reduce((_, last) -> last)
-                            .orElseThrow(() -> new IOException("du printed no total"));
-            return Long.parseLong(total.split("\t", -1)[0]) << 10;
+        List<String> sizes = output(directories, "du", "-Dskxc", "--files0-from=-");
+        if (sizes.isEmpty()) {
+            throw new IOException("du printed no total");
+        }
+        return (Long.parseLong(sizes.getLast().split("\t", -1)[0]) << 10)
+                + unlinkedBytes(deletedFiles(containerIds, directories));
+    }
+
+    /** Checks the link count again, as a descriptor may have been reused for another file. */
+    private static long unlinkedBytes(List<Path> descriptors) throws IOException {
+        return descriptors.isEmpty()
+                ? 0
+                : output(descriptors, "xargs", "-0", "stat", "-Lc", "%h %b %B %d %i").stream()
+                        .distinct()
+                        .map(line -> line.split(" ", -1))
+                        .filter(fields -> fields[0].equals("0"))
+                        .mapToLong(fields -> Long.parseLong(fields[1]) * Long.parseLong(fields[2]))
+                        .sum();
+    }
+
+    /** Runs a command that reads paths from its input. */
+    private static List<String> output(Collection<Path> paths, String... command)
+            throws IOException {
+        Process process = start(List.of(command));
+        Thread.ofPlatform().daemon().start(() -> send(paths, process));
+        try (BufferedReader output = process.inputReader()) {
+            return output.lines().toList();
         }
     }
 
-    private static void send(List<Path> paths, Process du) {
-        try (Writer input = du.outputWriter()) {
+    private static void send(Collection<Path> paths, Process process) {
+        try (Writer input = process.outputWriter()) {
             for (Path path : paths) {
                 input.write(path + "\0");
             }
         } catch (IOException exited) {
-            du.destroy();
+            process.destroy();
         }
     }
 

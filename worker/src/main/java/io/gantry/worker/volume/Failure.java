@@ -13,8 +13,17 @@ import org.jspecify.annotations.Nullable;
  */
 record Failure(String message, Duration since, Duration retryAt, boolean permanent) {
     static final Duration MAX_RETRY_TIME = Duration.ofMinutes(15);
+    private static final Duration MAX_COUNTED_ATTEMPT = Duration.ofMinutes(2);
     private static final long MAX_DELAY_SECONDS = 30;
     private static final int MAX_MESSAGE_LENGTH = 800;
+
+    /** A retry that ran for long has made progress, so only its first minutes count. */
+    Failure withAttemptOf(Duration length) {
+        Duration excess = length.minus(MAX_COUNTED_ATTEMPT);
+        return excess.isPositive()
+                ? new Failure(message, since.plus(excess), retryAt, permanent)
+                : this;
+    }
 
     static Failure after(@Nullable Failure previous, Exception cause, Duration now) {
         Retry retry = cause instanceof VolumeException known ? known.retry() : Retry.NEVER;

@@ -43,6 +43,7 @@ final class Operations<K> {
     }
 
     private void run(K key, Operation operation) {
+        Duration started = now();
         Exception failure = null;
         try {
             operation.run();
@@ -51,16 +52,20 @@ final class Operations<K> {
         } catch (IOException | RuntimeException failed) {
             failure = failed;
         } finally {
-            end(key, Thread.currentThread().isInterrupted() ? null : failure);
+            end(key, started, Thread.currentThread().isInterrupted() ? null : failure);
         }
         onEnd.run();
     }
 
-    private synchronized void end(K key, @Nullable Exception cause) {
+    private synchronized void end(K key, Duration started, @Nullable Exception cause) {
         running.remove(key);
         Failure previous = failures.remove(key);
         if (cause != null) {
-            Failure failure = Failure.after(previous, cause, now());
+            Failure failure =
+                    Failure.after(
+                            previous == null ? null : previous.withAttemptOf(now().minus(started)),
+                            cause,
+                            now());
             failures.put(key, failure);
             if (previous == null || !previous.message().equals(failure.message())) {
                 log.atWarn()

@@ -63,9 +63,6 @@ final class Testbed implements AutoCloseable {
     private final Map<String, DataPlane> workers = new TreeMap<>();
     private final Map<String, String> tasks = new TreeMap<>();
 
-    /** Of the workers that can encrypt, from their next restart on. */
-    final Map<String, WireGuardIdentity> identities = new TreeMap<>();
-
     void start() throws IOException {
         namespace("lan").batch("ip", List.of("link add br0 up type bridge"));
         for (int number : List.of(1, 2, 3, 100)) {
@@ -103,10 +100,7 @@ final class Testbed implements AutoCloseable {
         for (String worker : List.of(W1, W1B, W2, W3, LOOPBACK1, LOOPBACK2)) {
             Tunnel tunnel = Tunnel.parse(worker);
             String host = tunnel.isLoopback() ? "h3" : "h" + tunnel.address().substring(8);
-            workers.put(
-                    worker,
-                    new DataPlane(
-                            shell(host), tunnel, 1450, "127.77.0.0/24", identities.get(worker)));
+            workers.put(worker, new DataPlane(shell(host), tunnel, 1450, "127.77.0.0/24", null));
         }
     }
 

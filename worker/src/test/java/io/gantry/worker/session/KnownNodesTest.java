@@ -28,6 +28,7 @@ class KnownNodesTest {
                 .containsExactly("https://a:8700/", "https://b:8700", "https://c:8700");
 
         nodes.update(List.of("c:8700"));
+        assertThat(nodes.current()).map(URI::getHost).containsExactly("c");
         assertThat(start("https://a:8700/").endpoints())
                 .map(URI::getHost)
                 .containsExactly("a", "c");

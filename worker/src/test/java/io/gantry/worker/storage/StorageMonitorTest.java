@@ -54,6 +54,17 @@ final class StorageMonitorTest {
     }
 
     @Test
+    void aTaskIsNotStoppedForWhatOthersWrite() throws IOException {
+        add("large", 100);
+        write("large/1", 10);
+        monitor.check();
+        write("image", 9);
+        monitor.check();
+        monitor.check();
+        assertThat(stopped).isEmpty();
+    }
+
+    @Test
     void aNearlyFullDiskStopsTheLargestTaskAndNoSmallOne() throws Exception {
         add("large", 100);
         add("medium", 100);

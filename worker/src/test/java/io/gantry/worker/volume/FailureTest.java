@@ -20,6 +20,14 @@ final class FailureTest {
         assertThat(later.permanent()).isFalse();
         assertThat(later.retryAt()).isEqualTo(ofMinutes(114).plusSeconds(30));
         assertThat(Failure.after(later, unreachable, ofMinutes(115)).permanent()).isTrue();
+        assertThat(
+                        Failure.after(
+                                        first.withAttemptOf(ofMinutes(120)),
+                                        unreachable,
+                                        ofMinutes(220))
+                                .permanent())
+                .as("after a retry of two hours")
+                .isFalse();
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
+import io.gantry.control.services.ecs.core.schedule.HostGuarantees;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -155,10 +156,7 @@ final class BalancerPlanner {
         }
         List<Host> added =
                 workers.values().stream()
-                        .filter(
-                                worker ->
-                                        worker.connected()
-                                                && worker.status() == Worker.Status.ACTIVE)
+                        .filter(worker -> worker.connected() && isEligible(worker))
                         .filter(
                                 worker ->
                                         canHost(placement, worker)
@@ -188,9 +186,14 @@ final class BalancerPlanner {
         Worker worker = workerOf(placement, node);
         return worker != null
                 && !node.retired()
-                && worker.status() == Worker.Status.ACTIVE
+                && isEligible(worker)
                 && (worker.connected()
                         || nowMillis < worker.disconnectedAtMillis() + RECONNECT_MILLIS);
+    }
+
+    private boolean isEligible(Worker worker) {
+        return worker.status() == Worker.Status.ACTIVE
+                && !HostGuarantees.rejectsBalancers(root.policy(), worker);
     }
 
     /** Null if the worker can no longer host the node. */

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.BalancerNode;
@@ -92,6 +93,21 @@ final class BalancerLoopTest {
         pass(31);
         assertThat(placement().nodeOn(lost)).isNull();
         assertThat(interfaces()).hasSize(2);
+    }
+
+    @Test
+    void noNodeIsPlacedOnAWorkerThatLacksTheRequiredEncryption() {
+        worker();
+        node.submit(
+                new Command.SetPolicy(
+                        node.log
+                                .state()
+                                .policy()
+                                .withTrafficEncryption(true)
+                                .withRequiredGuarantees(
+                                        List.of(HostGuarantee.TRAFFIC_ENCRYPTION))));
+        create();
+        assertThat(nodes()).isEmpty();
     }
 
     @Test

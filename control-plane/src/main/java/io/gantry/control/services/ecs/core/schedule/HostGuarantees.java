@@ -4,6 +4,7 @@ import static io.gantry.control.services.ebs.core.EbsState.VOLUMES;
 
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
@@ -40,6 +41,17 @@ public final class HostGuarantees {
         return Arrays.stream(HostGuarantee.values())
                 .filter(each -> guarantees.isMissing(each, worker))
                 .toList();
+    }
+
+    /**
+     * Whether a balancer's traffic would be plain on this worker, and the operator forbids that.
+     */
+    public static boolean rejectsBalancers(Policy policy, Worker worker) {
+        List<HostGuarantee> required = policy.requiredGuarantees();
+        return required != null
+                && required.contains(HostGuarantee.TRAFFIC_ENCRYPTION)
+                && policy.encryptsTraffic()
+                && !worker.attributes().containsKey(HostGuarantee.TRAFFIC_ENCRYPTION.capability());
     }
 
     /** The first guarantee that the operator requires and the task would lack; null if none. */
