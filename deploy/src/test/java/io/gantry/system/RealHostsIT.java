@@ -182,7 +182,7 @@ final class RealHostsIT {
 
     @Test
     @Order(7)
-    @Tag("vm")
+    @Tag("vm-changes")
     void encryptionIsSwitchedOffAndOnWithoutALostRequest() {
         web.awaitBothTasks();
         Host.Daemon load =
@@ -204,7 +204,7 @@ final class RealHostsIT {
 
     @Test
     @Order(8)
-    @Tag("vm")
+    @Tag("vm-changes")
     void anAccessPointsUserOwnsWhatRootWritesToAnNfsServer() {
         VirtualMachine machine = installation.machines.getFirst();
         VirtualMachine server = installation.machines.getLast();
@@ -268,7 +268,7 @@ final class RealHostsIT {
 
     @Test
     @Order(9)
-    @Tag("vm")
+    @Tag("vm-changes")
     void anUpgradeOfThePackageRestartsNoTask() throws IOException {
         JsonNode before = web.tasks();
         VirtualMachine machine = installation.machines.getFirst();
@@ -298,7 +298,7 @@ final class RealHostsIT {
 
     @Test
     @Order(10)
-    @Tag("vm-power")
+    @Tag("vm-changes")
     void theStackComesBackAfterARestartOfTheNetworkAndTheEngine() {
         web.awaitBothTasks();
         JsonNode before = web.tasks();
