@@ -121,7 +121,7 @@ public record Plan(
     }
 
     /** The same run with other faults. */
-    Plan with(List<Fault> others) {
+    public Plan with(List<Fault> others) {
         return new Plan(seed, nodes, workers, users, thinking, length, log, others);
     }
 

@@ -20,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.ecs.model.RunTaskRequest;
 
 /**
  * A client of the API that behaves as the SDKs do: a call that got no answer is sent again, twice
@@ -91,6 +92,10 @@ public final class Client {
                             .formatted(region));
         }
         String text = new String(body, StandardCharsets.UTF_8);
+        // A proxy may repeat a call, and the two then race on different nodes.
+        if (request instanceof RunTaskRequest && !world.network().isFair()) {
+            attempt(ATTEMPTS, headers, text, _ -> {});
+        }
         attempt(1, headers, text, answer -> then.accept(read(answer, response)));
     }
 

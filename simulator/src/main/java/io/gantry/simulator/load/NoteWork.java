@@ -67,7 +67,12 @@ final class NoteWork {
                         case Result.Unknown<?>(var why) -> pending.unknown(why);
                         case Result.Refused<?>(var error, _) -> pending.failed(error);
                     }
-                    then.run();
+                    // Followers lag on a bad network, so a read right after a write tests most.
+                    if (all.world().network().isFair()) {
+                        then.run();
+                    } else {
+                        read(then);
+                    }
                 });
     }
 

@@ -37,6 +37,10 @@ public final class Network {
         this.random = random;
     }
 
+    public boolean isFair() {
+        return weather.equals(Weather.FAIR);
+    }
+
     public void weather(Weather next) {
         weather = next;
     }

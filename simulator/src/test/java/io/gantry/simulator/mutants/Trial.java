@@ -7,10 +7,14 @@ import io.gantry.simulator.Plan;
 import io.gantry.simulator.Scenario;
 import io.gantry.simulator.Simulation;
 import io.gantry.simulator.autoscaling.ScalingSimulation;
+import io.gantry.simulator.fault.Fault;
+import io.gantry.simulator.fault.FaultKind;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +28,14 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
 
     private final Plan.@Nullable Shape shape;
 
+    /** Empty for those of the scenario. */
+    private final List<FaultKind> kinds;
+
+    private final int stride;
+
     /**
-     * Reads what all runs have in common: a scenario, and pairs such as {@code faults=6} (a minute)
-     * or {@code nodes=5}.
+     * Reads what all runs have in common: a scenario or kinds of faults joined by {@code +}, and
+     * pairs such as {@code faults=6} (a minute) or {@code nodes=5}.
      */
     public Trial(String runs) {
         String[] words = runs.split(" ", -1);
@@ -35,11 +44,16 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
             String[] pair = words[i].split("=", 2);
             numbers.put(pair[0], Integer.valueOf(pair[1]));
         }
+        kinds =
+                words[0].contains("+")
+                        ? Stream.of(words[0].split("\\+")).map(FaultKind::valueOf).toList()
+                        : List.of();
+        stride = numbers.getOrDefault("stride", 1);
         shape =
                 runs.equals(AUTOSCALING)
                         ? null
                         : new Plan.Shape(
-                                Scenario.valueOf(words[0]),
+                                kinds.isEmpty() ? Scenario.valueOf(words[0]) : Scenario.ZONE_LOSS,
                                 numbers.getOrDefault("nodes", 3),
                                 numbers.getOrDefault("workers", 6),
                                 numbers.getOrDefault("users", 6),
@@ -54,8 +68,26 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
                     ScalingSimulation.LENGTH,
                     words(catchThrowable(new ScalingSimulation(seed)::run)));
         }
-        Outcome outcome = new Simulation(Plan.of(seed, shape), line -> {}).run();
+        Outcome outcome =
+                new Simulation(withKinds(Plan.of(seed * stride, shape)), line -> {}).run();
         return Map.entry(outcome.simulated(), words(outcome.failure()));
+    }
+
+    /** The kinds take turns at the times of the plan's faults. */
+    private Plan withKinds(Plan plan) {
+        return kinds.isEmpty()
+                ? plan
+                : plan.with(
+                        plan.faults().stream()
+                                .map(
+                                        each ->
+                                                new Fault(
+                                                        each.number(),
+                                                        kinds.get(each.number() % kinds.size()),
+                                                        each.atMillis(),
+                                                        each.forMillis(),
+                                                        each.draw()))
+                                .toList());
     }
 
     private static String words(@Nullable Throwable failure) {
