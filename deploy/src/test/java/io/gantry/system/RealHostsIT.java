@@ -197,7 +197,14 @@ final class RealHostsIT {
                 "plain traffic", VirtualMachine.LIMIT, () -> web.capture().contains(PAGE));
         installation.setOnNode("traffic-encryption", true);
         Patiently.awaitSlowly(
-                "encrypted traffic", VirtualMachine.LIMIT, () -> !web.capture().contains(VXLAN));
+                "encrypted traffic",
+                VirtualMachine.LIMIT,
+                () -> {
+                    String packets = web.capture();
+                    return packets.contains(WIREGUARD)
+                            && !packets.contains(VXLAN)
+                            && !packets.contains(PAGE);
+                });
         load.stop();
         assertThat(lan.run("cat", "load.log").lines()).hasSizeGreaterThan(20).containsOnly("200");
     }
@@ -373,6 +380,10 @@ final class RealHostsIT {
     @Order(13)
     @Tag("vm-power")
     void leaveUndoesTheChangesToTheHost() {
+        VirtualMachine first = installation.machines.getFirst();
+        assertThat(first.attempt("gantry leave").output()).contains("The worker runs");
+        assertThat(first.attempt("DOCKER_HOST=unix:///run/absent.sock gantry leave").output())
+                .contains("engine does not answer");
         installation.onBoth(
                 machine -> {
                     machine.run("gantry leave --force");

@@ -1,11 +1,13 @@
 package io.gantry.launcher.host;
 
 import io.gantry.launcher.local.HostFiles;
+import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,14 +27,39 @@ record Firewalld(Path directory, Progress progress) {
             </policy>
             """;
 
-    /** Keeps the rules of earlier calls. */
-    void admit(String name, List<Opening> openings) throws IOException {
+    /**
+     * Keeps the rules of earlier calls. Runs {@code reload} after a change, and undoes the change
+     * if it fails.
+     */
+    void admit(String name, List<Opening> openings, Runnable reload) throws IOException {
+        var previous = new HashMap<Path, String>();
         for (var file : files(name, openings).entrySet()) {
-            if (!Files.exists(file.getKey())
-                    || !Files.readString(file.getKey()).equals(file.getValue())) {
+            String text = Files.exists(file.getKey()) ? Files.readString(file.getKey()) : "";
+            if (!text.equals(file.getValue())) {
+                previous.put(file.getKey(), text);
                 HostFiles.write(file.getKey(), file.getValue(), HostFiles.PUBLIC);
                 progress.done("wrote " + file.getKey());
             }
+        }
+        try {
+            if (!previous.isEmpty()) {
+                reload.run();
+            }
+        } catch (Failure rejected) {
+            // With a file that it rejects, firewalld would start without the operator's rules.
+            restore(previous);
+            throw rejected;
+        }
+    }
+
+    private void restore(Map<Path, String> previous) throws IOException {
+        for (var file : previous.entrySet()) {
+            if (file.getValue().isEmpty()) {
+                Files.delete(file.getKey());
+            } else {
+                HostFiles.write(file.getKey(), file.getValue(), HostFiles.PUBLIC);
+            }
+            progress.done("undid the change to " + file.getKey());
         }
     }
 
@@ -61,6 +88,8 @@ record Firewalld(Path directory, Progress progress) {
                 .filter(each -> each.device().isEmpty())
                 .map(Firewalld::rule)
                 .forEach(rules::add);
+        rules.removeAll(
+                openings.stream().flatMap(Opening::superseded).map(Firewalld::rule).toList());
         files.put(
                 policy(name),
                 "<policy target=\"CONTINUE\">\n  <ingress-zone name=\"ANY\"/>\n  <egress-zone name=\"HOST\"/>\n%s</policy>\n"

@@ -2,12 +2,12 @@ package io.gantry.launcher.host;
 
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.services.ec2.core.Cidr;
+import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
-import io.gantry.worker.docker.UsualEngine;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -15,8 +15,11 @@ import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -76,16 +79,44 @@ final class HostChangeOptions {
                     Opening.ofNode(
                             config.self().basePort(),
                             peers(config.self().host(), others),
-                            texts(parse("--client-range", clients))));
+                            clients(files)));
         }
+    }
+
+    /** Keeps the ranges, so that a later run without them does not open the API again. */
+    private List<String> clients(HostFiles files) throws IOException {
+        Path file = files.authority().resolveSibling("client-ranges");
+        List<Cidr> networks =
+                parse(
+                        file.toString(),
+                        Files.exists(file)
+                                ? Files.readAllLines(file).stream()
+                                        .filter(line -> !line.isBlank())
+                                        .toList()
+                                : List.of());
+        networks.addAll(parse("--client-range", clients));
+        if (!clients.isEmpty()) {
+            HostFiles.write(
+                    file,
+                    networks.stream()
+                            .distinct()
+                            .map(each -> each + "\n")
+                            .collect(Collectors.joining()),
+                    HostFiles.PUBLIC);
+        }
+        return texts(networks);
+    }
+
+    boolean hasClients() {
+        return !clients.isEmpty();
     }
 
     /** Returns whether Docker or Podman answers. */
     boolean provideEngine(HostService worker) throws IOException {
-        if (!none && worker.hasSystemd() && !UsualEngine.isLikely()) {
+        if (!none && worker.hasSystemd()) {
             new HostChanges(worker.files(), worker.progress()).startEngine();
         }
-        return UsualEngine.isLikely();
+        return ContainerEngine.answers();
     }
 
     void applyForWorker(HostFiles files, Progress progress) throws IOException {

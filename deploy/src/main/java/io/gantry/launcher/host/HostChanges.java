@@ -1,9 +1,9 @@
 package io.gantry.launcher.host;
 
+import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.local.Tool;
-import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
 import io.gantry.worker.docker.RegistryTrust;
 import java.io.IOException;
@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * engines' start and trust. Below a root other than {@code /}, it only writes files.
  */
 record HostChanges(HostFiles files, Progress progress) {
+    private static final List<String> ENGINE_UNITS = List.of("docker.service", "podman.socket");
 
     void trust(List<URI> nodes) throws IOException {
         new RegistryTrust(files.root())
@@ -31,14 +32,29 @@ record HostChanges(HostFiles files, Progress progress) {
 
     /** Starts an installed engine, now and with the worker. Podman's socket is off by default. */
     void startEngine() throws IOException {
-        for (String unit : List.of("docker.service", "podman.socket")) {
-            if (Tool.succeeds(List.of(), "systemctl", "start", unit)) {
+        String unit =
+                ENGINE_UNITS.stream()
+                        .filter(each -> systemctl("is-active", each))
+                        .findFirst()
+                        .orElse(null);
+        if (unit == null && !ContainerEngine.answers()) {
+            unit =
+                    ENGINE_UNITS.stream()
+                            .filter(each -> systemctl("start", each))
+                            .findFirst()
+                            .orElse(null);
+            if (unit != null) {
                 progress.done("ran systemctl start " + unit);
-                HostFiles.write(engineDropIn(), "[Unit]\nWants=" + unit + '\n', HostFiles.PUBLIC);
-                progress.done("wrote " + engineDropIn());
-                return;
             }
         }
+        if (unit != null && !systemctl("is-enabled", unit) && !Files.exists(engineDropIn())) {
+            HostFiles.write(engineDropIn(), "[Unit]\nWants=" + unit + '\n', HostFiles.PUBLIC);
+            progress.done("wrote " + engineDropIn());
+        }
+    }
+
+    private static boolean systemctl(String command, String unit) {
+        return Tool.succeeds(List.of(), "systemctl", command, unit);
     }
 
     void removeEngine() throws IOException {
@@ -56,14 +72,7 @@ record HostChanges(HostFiles files, Progress progress) {
             ufw().admit(name(kind), openings);
         }
         if (Files.isDirectory(firewalld().directory())) {
-            firewalld().admit(name(kind), openings);
-            try {
-                reloadFirewalld();
-            } catch (Failure rejected) {
-                // With a file that it rejects, firewalld would start without the operator's rules.
-                var _ = firewalld().remove(name(kind));
-                throw rejected;
-            }
+            firewalld().admit(name(kind), openings, this::reloadFirewalld);
         }
     }
 

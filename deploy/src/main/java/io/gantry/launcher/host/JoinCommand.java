@@ -62,6 +62,9 @@ public final class JoinCommand implements Callable<Integer> {
         if (range != null && token.role() == JoinToken.Role.NODE) {
             throw new Failure("--balancer-range is for workers, but this is a node's token.");
         }
+        if (changes.hasClients() && token.role() == JoinToken.Role.WORKER) {
+            throw new Failure("--client-range is for nodes, but this is a worker's token.");
+        }
         changes.validate();
         var client = new JoinClient(token, addresses);
         var progress = new Progress(System.out);
@@ -136,6 +139,9 @@ public final class JoinCommand implements Callable<Integer> {
         if (service.files().isInstalled(Kind.WORKER, client.pin())) {
             worker.validateKey(client.nodes());
             worker.validateBalancerRange(balancerRange);
+            if (worker.requiresEngine()) {
+                var _ = changes.provideEngine(service);
+            }
         } else {
             WorkerSetup.requireKeepalived(balancerRange);
             PinnedTrust.Handshake handshake = client.handshake();

@@ -6,6 +6,7 @@ import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.Membership;
 import io.gantry.launcher.client.PinnedTrust;
 import io.gantry.launcher.client.Remote;
+import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Leftovers;
 import io.gantry.launcher.local.Member.Kind;
@@ -13,7 +14,6 @@ import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
 import io.gantry.worker.WorkerConfig;
-import io.gantry.worker.docker.UsualEngine;
 import io.gantry.worker.endpoints.EndpointServer;
 import io.gantry.worker.volume.VolumeStore;
 import java.io.IOException;
@@ -67,7 +67,7 @@ public final class LeaveCommand implements Callable<Integer> {
             if (kind == Kind.WORKER && tasks != null) {
                 tasks.removeAll();
                 EndpointServer.removeAddress();
-                progress.done("the worker's containers, mounts and networks are removed");
+                progress.done("the worker is cleaned up");
             }
             changes.removeRules(kind);
         }
@@ -85,10 +85,14 @@ public final class LeaveCommand implements Callable<Integer> {
     private Leftovers leftovers(HostFiles files) throws IOException {
         WorkerConfig config = NodeSettings.readWorker(files.config(Kind.WORKER));
         Leftovers tasks = Leftovers.of(config);
+        boolean silent = Leftovers.mayHaveContainers(config) && !ContainerEngine.answers();
         if (force) {
+            if (silent) {
+                System.out.println("The container engine does not answer, so its containers stay.");
+            }
             return tasks;
         }
-        if (config.engine() == WorkerConfig.Engine.DOCKER && !UsualEngine.isLikely()) {
+        if (silent) {
             throw new Failure(
                     "The container engine does not answer. Start it, or leave its containers behind with --force.");
         }

@@ -76,6 +76,13 @@ record Opening(
         return openings;
     }
 
+    /** The wider opening that this one replaces, if it names a source. */
+    Stream<Opening> superseded() {
+        return from.isEmpty()
+                ? Stream.empty()
+                : Stream.of(new Opening(device, "", to, protocol, firstPort, lastPort));
+    }
+
     String ports(char separator) {
         return firstPort == lastPort ? "" + firstPort : "" + firstPort + separator + lastPort;
     }

@@ -37,12 +37,19 @@ record Ufw(Function<List<String>, String> ufw, Progress progress) {
 
     /** A rule that the operator has added stays the operator's. */
     void admit(String name, List<Opening> openings) {
-        List<String> present = added().stream().map(Ufw::withoutComment).toList();
+        List<String> added = added();
+        List<String> present = added.stream().map(Ufw::withoutComment).toList();
         for (String rule : openings.stream().map(Ufw::rule).distinct().toList()) {
             if (!present.contains(rule)) {
                 run(rule + " comment " + name);
             }
         }
+        openings.stream()
+                .flatMap(Opening::superseded)
+                .map(Ufw::rule)
+                .distinct()
+                .filter(rule -> added.contains(rule + " comment '" + name + '\''))
+                .forEach(rule -> run("delete " + rule));
     }
 
     void remove(String name) {

@@ -84,6 +84,10 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
         }
     }
 
+    boolean requiresEngine() {
+        return "docker".equals(settings().raw("ENGINE"));
+    }
+
     private Settings settings() {
         return Settings.of(files.config(Kind.WORKER), Map.of());
     }

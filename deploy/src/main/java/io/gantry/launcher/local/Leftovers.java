@@ -67,13 +67,7 @@ public final class Leftovers {
 
     /** Those of a worker that "gantry join" has set up. */
     public static Leftovers of(WorkerConfig config) {
-        String[] processes = config.dataDirectory().resolve("processes").toFile().list();
-        boolean containers =
-                config.engine() != WorkerConfig.Engine.PROCESS
-                        && UsualEngine.isLikely()
-                        && (config.engine() == WorkerConfig.Engine.DOCKER
-                                || processes == null
-                                || processes.length == 0);
+        boolean containers = mayHaveContainers(config) && ContainerEngine.answers();
         return new Leftovers(
                 containers ? EngineKind.DOCKER : EngineKind.PROCESS,
                 List.of(
@@ -82,6 +76,20 @@ public final class Leftovers {
                                 config.dataDirectory(),
                                 config.volumes().directory(),
                                 config.network().tunnelPort())));
+    }
+
+    /** Whether a worker has used an engine, as far as this machine shows. */
+    public static boolean mayHaveContainers(WorkerConfig config) {
+        String[] processes = config.dataDirectory().resolve("processes").toFile().list();
+        return switch (config.engine()) {
+            case DOCKER -> true;
+            case PROCESS -> false;
+            case AUTO ->
+                    (processes == null || processes.length == 0)
+                            && (UsualEngine.isLikely()
+                                    || Tool.exists("docker")
+                                    || Tool.exists("podman"));
+        };
     }
 
     /** The number of containers or processes that run. */

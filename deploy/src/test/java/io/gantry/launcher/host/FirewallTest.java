@@ -1,7 +1,9 @@
 package io.gantry.launcher.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
 import io.gantry.worker.WorkerConfig;
 import java.io.ByteArrayOutputStream;
@@ -32,6 +34,10 @@ class FirewallTest {
     private final Progress progress =
             new Progress(new PrintStream(printed, true, StandardCharsets.UTF_8));
     private final List<String> commands = new ArrayList<>();
+
+    private void reload() {
+        commands.add("reload");
+    }
 
     private Ufw ufw(String added) {
         return new Ufw(
@@ -66,10 +72,11 @@ class FirewallTest {
 
     @Test
     void aRangeOfClientsClosesTheApiToAllOthersButPeers() {
-        ufw("(None)\n")
+        ufw("ufw allow 8700/tcp comment 'n'\n")
                 .admit("n", Opening.ofNode(8700, List.of("10.0.0.0/24"), List.of("10.9.0.0/16")));
         assertThat(commands)
                 .containsExactlyInAnyOrder(
+                        "delete allow 8700/tcp",
                         "allow from 10.9.0.0/16 to any port 8700 proto tcp comment n",
                         "allow from 10.0.0.0/24 to any port 8700 proto tcp comment n",
                         "allow from 10.0.0.0/24 to any port 8701:8702 proto tcp comment n");
@@ -92,10 +99,37 @@ class FirewallTest {
     }
 
     @Test
+    void firewalldNarrowsTheApiUnlessItsReloadFails(@TempDir Path directory) throws IOException {
+        var firewalld = new Firewalld(directory, progress);
+        Path policy = directory.resolve("policies/n.xml");
+        firewalld.admit("n", Opening.ofNode(8700, List.of(), List.of()), this::reload);
+        String open = Files.readString(policy);
+        List<Opening> narrow = Opening.ofNode(8700, List.of(), List.of("10.9.0.0/16"));
+        Runnable failing =
+                () -> {
+                    throw new Failure("INVALID_ZONE");
+                };
+        assertThatThrownBy(() -> firewalld.admit("n", narrow, failing)).hasMessage("INVALID_ZONE");
+        assertThatThrownBy(() -> firewalld.admit("w", WORKER, failing)).hasMessage("INVALID_ZONE");
+        assertThat(policy).hasContent(open);
+        assertThat(firewalld.remove("w")).isFalse();
+
+        firewalld.admit("n", narrow, this::reload);
+        assertThat(policy).content().containsOnlyOnce("<rule ").contains("10.9.0.0/16");
+    }
+
+    @Test
     void firewalldKeepsEarlierNetworksAndIsLeftAsItWas(@TempDir Path directory) throws IOException {
         var firewalld = new Firewalld(directory, progress);
-        firewalld.admit("gantry-node", Opening.ofNode(8700, List.of("10.1.0.0/16"), List.of()));
-        firewalld.admit("gantry-node", Opening.ofNode(8700, List.of("10.0.0.7"), List.of()));
+        firewalld.admit(
+                "gantry-node",
+                Opening.ofNode(8700, List.of("10.1.0.0/16"), List.of()),
+                this::reload);
+        firewalld.admit(
+                "gantry-node", Opening.ofNode(8700, List.of("10.0.0.7"), List.of()), this::reload);
+        firewalld.admit(
+                "gantry-node", Opening.ofNode(8700, List.of("10.0.0.7"), List.of()), this::reload);
+        assertThat(commands).as("no reload without a change").hasSize(2);
         assertThat(directory.resolve("policies/gantry-node.xml"))
                 .hasContent(
                         """
@@ -108,7 +142,7 @@ class FirewallTest {
                         </policy>
                         """);
 
-        firewalld.admit("gantry-worker", WORKER);
+        firewalld.admit("gantry-worker", WORKER, this::reload);
         assertThat(directory.resolve("zones/gantry-worker-vpc.xml"))
                 .content()
                 .contains("gvpc+", "51679");

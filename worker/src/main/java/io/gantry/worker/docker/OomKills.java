@@ -4,6 +4,7 @@ import io.gantry.worker.core.FoundContainer.Exit;
 import io.gantry.worker.network.Shell;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,24 +18,22 @@ final class OomKills {
 
     private OomKills() {}
 
-    /**
-     * Adds the reason to an unexplained SIGKILL, if the kernel has logged one for the container.
-     */
-    static Exit explain(String containerId, Exit exit) {
-        if (exit.reason() != null || !Objects.equals(exit.code(), KILLED)) {
-            return exit;
-        }
+    /** Adds the reason to an unexplained SIGKILL, if there is evidence. */
+    static Exit explain(Exit exit, BooleanSupplier evidence) {
+        return exit.reason() == null
+                        && Objects.equals(exit.code(), KILLED)
+                        && evidence.getAsBoolean()
+                ? new Exit(
+                        KILLED, DockerFacts.OUT_OF_MEMORY, exit.atMillis(), exit.startedAtMillis())
+                : exit;
+    }
+
+    static boolean isLogged(String containerId) {
         try {
-            return isLogged(containerId, new Shell(null).run("", "dmesg"))
-                    ? new Exit(
-                            KILLED,
-                            DockerFacts.OUT_OF_MEMORY,
-                            exit.atMillis(),
-                            exit.startedAtMillis())
-                    : exit;
+            return isLogged(containerId, new Shell(null).run("", "dmesg"));
         } catch (IOException failure) {
             log.atDebug().setCause(failure).log("cannot read the kernel's log");
-            return exit;
+            return false;
         }
     }
 

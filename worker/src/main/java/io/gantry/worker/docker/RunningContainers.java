@@ -145,7 +145,14 @@ final class RunningContainers {
             // It ended before, and does not run yet.
             if (began == null || !began.equals(run.before())) {
                 // The kernel's log may be about an earlier run.
-                ended(run, run.before() == null ? OomKills.explain(run.id(), exit) : exit);
+                ended(
+                        run,
+                        OomKills.explain(
+                                exit,
+                                () ->
+                                        outOfMemory.contains(run)
+                                                || (run.before() == null
+                                                        && OomKills.isLogged(run.id()))));
             }
         } else if (seen.getState().getHealth() != null) {
             felt(run.key(), seen);

@@ -27,6 +27,7 @@ public final class StorageMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StorageMonitor.class);
     private static final long MAX_RESERVE_BYTES = 2L << 30;
     private static final int RESERVE_PERCENT = 10;
+    private static final int FULL_DIVISOR = 4;
 
     /** Stops a task at once. */
     public interface Stopper {
@@ -41,6 +42,7 @@ public final class StorageMonitor implements AutoCloseable {
         volatile boolean hasNewDirectories;
         @Nullable StorageUsage usage;
         boolean stopping;
+        boolean diskWasNearlyFull;
 
         Task(String arn, long limitBytes) {
             this.arn = arn;
@@ -108,7 +110,7 @@ public final class StorageMonitor implements AutoCloseable {
                                 task ->
                                         stop(
                                                 task,
-                                                "the worker's disk is nearly full, and the task uses the most, %d MiB"
+                                                "the worker's disk is nearly full, and the task uses %d MiB"
                                                         .formatted(task.bytes() >> 20)));
             }
         } catch (RuntimeException failure) {
@@ -143,7 +145,12 @@ public final class StorageMonitor implements AutoCloseable {
             task.hasNewDirectories = false;
             usage = StorageUsage.measured(measure(task), free, now);
         }
-        boolean grew = task.usage != null && usage.bytes() > task.bytes();
+        // An older measurement does not show who writes now.
+        boolean grew = task.diskWasNearlyFull && usage.bytes() > task.bytes();
+        task.diskWasNearlyFull = reserve != Long.MAX_VALUE;
+        // On a full disk nothing can grow, as after one large allocation.
+        boolean full =
+                disks.stream().anyMatch(disk -> disk.freeBytes() < reserve(disk) / FULL_DIVISOR);
         task.usage = usage;
         if (!task.stopping && usage.bytes() > task.limitBytes) {
             stop(
@@ -151,7 +158,7 @@ public final class StorageMonitor implements AutoCloseable {
                     "the task uses %d MiB of ephemeral storage, and its limit is %d MiB"
                             .formatted(usage.bytes() >> 20, task.limitBytes >> 20));
         }
-        return usage.bytes() > reserve && (grew || task.stopping);
+        return usage.bytes() > reserve && (grew || full || task.stopping);
     }
 
     private static long reserve(DiskSpace disk) {

@@ -54,14 +54,19 @@ final class StorageMonitorTest {
     }
 
     @Test
-    void aTaskIsNotStoppedForWhatOthersWrite() throws IOException {
+    void aTaskIsStoppedForWhatOthersWriteOnlyOnceTheDiskIsFull() throws IOException {
         add("large", 100);
+        monitor.check();
         write("large/1", 10);
         monitor.check();
         write("image", 9);
         monitor.check();
         monitor.check();
         assertThat(stopped).isEmpty();
+
+        write("layer", 1);
+        monitor.check();
+        assertThat(stopped).singleElement().asString().startsWith("large");
     }
 
     @Test
@@ -74,6 +79,10 @@ final class StorageMonitorTest {
         write("medium/1", 4);
         write("small/1", 1);
         Files.createSymbolicLink(disk.resolve("large/link"), disk.resolve("small"));
+        monitor.check();
+        for (String task : List.of("large", "medium", "small")) {
+            Files.write(disk.resolve(task + "/2"), new byte[1 << 16]);
+        }
         monitor.check();
         monitor.check();
         assertThat(stopped).singleElement().asString().startsWith("large").contains("nearly full");

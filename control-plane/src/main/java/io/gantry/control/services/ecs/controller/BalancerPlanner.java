@@ -141,8 +141,13 @@ final class BalancerPlanner {
         var hosts = new ArrayList<Host>();
         for (Node node : placement.nodes()) {
             boolean expired = node.retired() && nowMillis >= node.retiredAtMillis() + RETIRE_MILLIS;
-            if (workerOf(placement, node) != null && !expired) {
-                boolean replaced = serving.size() == NODES_PER_BALANCER && !serving.contains(node);
+            Worker worker = workerOf(placement, node);
+            if (worker != null && !expired) {
+                int enough =
+                        HostGuarantees.rejectsBalancers(root.policy(), worker)
+                                ? 1
+                                : NODES_PER_BALANCER;
+                boolean replaced = serving.size() >= enough && !serving.contains(node);
                 hosts.add(host(node, node.retired() || replaced));
             }
         }

@@ -97,7 +97,7 @@ public final class BalancerNodes {
         return state.code(LoadBalancerStateEnum.PROVISIONING)
                 .reason(
                         nodes.isEmpty()
-                                ? "The load balancer needs a free address in one of its subnets, and a connected worker that has awsvpc turned on and the load balancer's address in its balancer-range. A range outside the loopback needs a worker that runs as root"
+                                ? "The load balancer needs a free address in one of its subnets, and a connected worker that has awsvpc turned on and the load balancer's address in its balancer-range. A range outside the loopback needs a worker that runs as root, and required-guarantees may need one that encrypts traffic"
                                 : "The data plane is starting")
                 .build();
     }

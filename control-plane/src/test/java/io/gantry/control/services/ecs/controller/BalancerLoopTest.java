@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.gantry.common.model.HostGuarantee;
 import io.gantry.common.model.VpcNetwork;
@@ -96,7 +97,11 @@ final class BalancerLoopTest {
     }
 
     @Test
-    void noNodeIsPlacedOnAWorkerThatLacksTheRequiredEncryption() {
+    void aBalancerLeavesWorkersThatLackTheRequiredEncryption() {
+        WorkerId plain = worker();
+        WorkerId encrypting = worker(HostGuarantee.TRAFFIC_ENCRYPTION.capability());
+        create();
+        nodes().forEach(each -> report(each, null));
         worker();
         node.submit(
                 new Command.SetPolicy(
@@ -106,8 +111,10 @@ final class BalancerLoopTest {
                                 .withTrafficEncryption(true)
                                 .withRequiredGuarantees(
                                         List.of(HostGuarantee.TRAFFIC_ENCRYPTION))));
-        create();
-        assertThat(nodes()).isEmpty();
+        pass(1);
+        assertThat(nodes())
+                .extracting(Placement.Node::worker, Placement.Node::retired)
+                .containsExactlyInAnyOrder(tuple(plain, true), tuple(encrypting, false));
     }
 
     @Test
@@ -163,6 +170,10 @@ final class BalancerLoopTest {
     }
 
     private WorkerId worker() {
+        return worker("plain");
+    }
+
+    private WorkerId worker(String capability) {
         ecs.createCluster(r -> r.clusterName("default"));
         String arn =
                 ecs.registerContainerInstance(
@@ -170,6 +181,7 @@ final class BalancerLoopTest {
                                         r.cluster("default")
                                                 .totalResources(resource("CPU"), resource("MEMORY"))
                                                 .attributes(
+                                                        attribute(capability, "true"),
                                                         attribute(
                                                                 VpcNetwork.TUNNEL_ATTRIBUTE,
                                                                 "192.0.2." + ++workers + ":8703"),
