@@ -217,12 +217,16 @@ final class ThreeHostsIT {
         assertThat(aws(query).split("\t", -1)).hasSize(tasks).containsOnly("hello");
     }
 
+    /** The table that counts the probes of other workers does not belong to tasks. */
     private static void awaitNoNetworkState(Host host) {
         Patiently.awaitTrue(
                 "no namespace, device or rule is left on " + host.address,
                 () ->
                         host.run("ip", "netns", "list").isEmpty()
                                 && !host.run("ip", "link").contains("gvpc")
-                                && !host.run("nft", "list", "tables").contains("gantry_8703"));
+                                && host.run("nft", "list", "tables")
+                                        .lines()
+                                        .filter(table -> table.contains("gantry_8703"))
+                                        .allMatch("table ip gantry_8703_probes"::equals));
     }
 }
