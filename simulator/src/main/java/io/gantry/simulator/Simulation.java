@@ -61,13 +61,18 @@ public final class Simulation {
      * @param diary is told line by line what happens, with the time
      */
     public Simulation(Plan plan, Consumer<String> diary) {
+        this(plan, Policy.DEFAULT, diary);
+    }
+
+    /** The same for an installation with other settings. */
+    public Simulation(Plan plan, Policy policy, Consumer<String> diary) {
         this.plan = plan;
         this.diary = diary;
         var random = new SplittableRandom(plan.seed());
         this.world = new World(random.split(), plan.nodes(), plan.log(), new Onlooker());
         this.answers = new AnswersAgree(world.agenda()::nowNanos);
         // One run in five has the setting "fencing: all".
-        world.configure(Policy.DEFAULT.withSelectiveFencing(plan.seed() % 5 != 0));
+        world.configure(policy.withSelectiveFencing(plan.seed() % 5 != 0));
         this.checks =
                 new Checks(
                         List.of(

@@ -2,6 +2,7 @@ package io.gantry.simulator.mutants;
 
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.gantry.control.kernel.state.Policy;
 import io.gantry.simulator.Outcome;
 import io.gantry.simulator.Plan;
 import io.gantry.simulator.Scenario;
@@ -32,10 +33,11 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
     private final List<FaultKind> kinds;
 
     private final int stride;
+    private final Policy policy;
 
     /**
      * Reads what all runs have in common: a scenario or kinds of faults joined by {@code +}, and
-     * pairs such as {@code faults=6} (a minute) or {@code nodes=5}.
+     * pairs such as {@code faults=6} (a minute), {@code nodes=5} or {@code lost=10} (seconds).
      */
     public Trial(String runs) {
         String[] words = runs.split(" ", -1);
@@ -49,6 +51,14 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
                         ? Stream.of(words[0].split("\\+")).map(FaultKind::valueOf).toList()
                         : List.of();
         stride = numbers.getOrDefault("stride", 1);
+        policy =
+                numbers.containsKey("lost")
+                        ? new Policy(
+                                Policy.DEFAULT.stoppedTaskRetentionMillis(),
+                                5_000,
+                                numbers.get("lost") * 1_000L,
+                                false)
+                        : Policy.DEFAULT;
         shape =
                 runs.equals(AUTOSCALING)
                         ? null
@@ -69,7 +79,7 @@ public final class Trial implements LongFunction<Map.Entry<Duration, String>> {
                     words(catchThrowable(new ScalingSimulation(seed)::run)));
         }
         Outcome outcome =
-                new Simulation(withKinds(Plan.of(seed * stride, shape)), line -> {}).run();
+                new Simulation(withKinds(Plan.of(seed * stride, shape)), policy, line -> {}).run();
         return Map.entry(outcome.simulated(), words(outcome.failure()));
     }
 
