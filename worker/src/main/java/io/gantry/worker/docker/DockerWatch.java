@@ -225,7 +225,8 @@ final class DockerWatch implements AutoCloseable {
         } else if (action.equals("oom")) {
             running.ranOutOfMemory(run);
         } else if (action.equals("die")) {
-            inBackground(() -> running.died(run, exit(event, attributes)));
+            Exit exit = running.recordExit(run, exit(event, attributes));
+            inBackground(() -> running.died(run, exit));
         } else if (action.startsWith("health_status")) {
             inBackground(() -> running.inspect(run, null));
         } else if (action.equals("destroy")) {

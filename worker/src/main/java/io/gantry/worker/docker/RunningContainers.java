@@ -34,6 +34,7 @@ final class RunningContainers {
     private final Map<String, Long> beginOfEndedRun = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
     private final Set<Run> outOfMemory = ConcurrentHashMap.newKeySet();
+    private final Map<Run, Exit> reportedExits = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
 
     RunningContainers(DockerClient client, Consumer<AgentEvent> events) {
@@ -107,19 +108,25 @@ final class RunningContainers {
         beginOfEndedRun.keySet().retainAll(ids);
     }
 
-    /**
-     * The engine says that it died; if it cannot be asked for more, {@code told} is all we know.
-     */
-    void died(Run run, Exit told) {
-        Exit fallback =
+    /** Call in the order of the events: a removal may be noticed before {@link #died} ends. */
+    Exit recordExit(Run run, Exit exit) {
+        Exit explained =
                 outOfMemory.contains(run)
-                        ? new Exit(told.code(), DockerFacts.OUT_OF_MEMORY, told.atMillis())
-                        : told;
+                        ? new Exit(exit.code(), DockerFacts.OUT_OF_MEMORY, exit.atMillis())
+                        : exit;
+        reportedExits.put(run, explained);
+        return explained;
+    }
+
+    /** The engine says that it died; if it cannot be asked for more, the recorded exit is told. */
+    void died(Run run, Exit fallback) {
         try {
             inspect(run, fallback);
         } catch (RuntimeException failure) {
             log.atDebug().setCause(failure).addKeyValue("id", run.id()).log("not inspected");
             ended(run, fallback);
+        } finally {
+            reportedExits.remove(run, fallback);
         }
     }
 
@@ -134,7 +141,7 @@ final class RunningContainers {
             seen = client.inspectContainerCmd(run.id()).exec();
         } catch (NotFoundException removed) {
             if (otherwise != null) {
-                ended(run, otherwise);
+                ended(run, reportedExits.getOrDefault(run, otherwise));
             }
             return;
         }

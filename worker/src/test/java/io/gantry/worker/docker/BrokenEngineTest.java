@@ -215,6 +215,33 @@ final class BrokenEngineTest {
     }
 
     @Test
+    void aRemovalThatOvertakesTheInspectionOfTheEndKeepsItsExitCode() throws Exception {
+        connect(Duration.ofSeconds(30));
+        engine().on("GET /containers/json", FakeEngine.text(200, listed("c1", "running")));
+        startRunning("c1", FIRST);
+        long before = engine().count("GET /containers/c1/json");
+        engine().on("GET /containers/c1/json", engine().silence());
+        engine().tell(event("c1", "die", 137));
+        await(() -> engine().count("GET /containers/c1/json") > before);
+        engine().on("GET /containers/c1/json", FakeEngine.text(404, "{\"message\":\"no\"}"));
+        engine().tell(event("c1", "destroy", 0));
+
+        assertThat(next(AgentEvent.Exited.class).exit().code()).isEqualTo(137);
+    }
+
+    @Test
+    void anOutOfMemoryEventExplainsAnEndThatTheInspectionDoesNot() throws Exception {
+        connect(Duration.ofSeconds(5));
+        engine().on("GET /containers/json", FakeEngine.text(200, listed("c1", "running")));
+        startRunning("c1", FIRST);
+        engine().tell(event("c1", "oom", 0));
+        engineHas("c1", seen("c1", false, FIRST, FIRST, 137));
+        engine().tell(event("c1", "die", 137));
+
+        assertThat(next(AgentEvent.Exited.class).exit().reason()).startsWith("OutOfMemoryError: ");
+    }
+
+    @Test
     void anEngineThatAnswersWithErrorsKillsNobody() throws Exception {
         connect(Duration.ofSeconds(5));
         startRunning("c1", FIRST);
