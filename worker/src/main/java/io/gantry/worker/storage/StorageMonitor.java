@@ -25,9 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class StorageMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StorageMonitor.class);
-    private static final long MAX_RESERVE_BYTES = 2L << 30;
-    private static final int RESERVE_PERCENT = 10;
-    private static final int FULL_DIVISOR = 4;
 
     /** Stops a task at once. */
     public interface Stopper {
@@ -42,7 +39,7 @@ public final class StorageMonitor implements AutoCloseable {
         volatile boolean hasNewDirectories;
         @Nullable StorageUsage usage;
         boolean stopping;
-        boolean diskWasNearlyFull;
+        DiskPressure pressure = DiskPressure.NONE;
 
         Task(String arn, long limitBytes) {
             this.arn = arn;
@@ -129,28 +126,19 @@ public final class StorageMonitor implements AutoCloseable {
             }
             return false;
         }
-        long reserve =
-                disks.stream()
-                        .filter(disk -> disk.freeBytes() < reserve(disk))
-                        .mapToLong(StorageMonitor::reserve)
-                        .min()
-                        .orElse(Long.MAX_VALUE);
-        // A disk with several directories counts several times, which only measures earlier.
-        long free = disks.stream().mapToLong(DiskSpace::freeBytes).sum();
+        DiskPressure pressure = DiskPressure.of(disks);
         long now = System.nanoTime();
-        StorageUsage usage = task.usage == null ? null : task.usage.withFreeBytes(free);
+        StorageUsage usage =
+                task.usage == null ? null : task.usage.withFreeBytes(pressure.freeBytes());
         if (usage == null
                 || task.hasNewDirectories
-                || usage.mayExceed(Math.min(task.limitBytes, reserve), now)) {
+                || usage.needsMeasuring(task.limitBytes, pressure, now)) {
             task.hasNewDirectories = false;
-            usage = StorageUsage.measured(measure(task), free, now);
+            usage = StorageUsage.measured(measure(task), pressure.freeBytes(), now);
         }
-        // An older measurement does not show who writes now.
-        boolean grew = task.diskWasNearlyFull && usage.bytes() > task.bytes();
-        task.diskWasNearlyFull = reserve != Long.MAX_VALUE;
-        // On a full disk nothing can grow, as after one large allocation.
-        boolean full =
-                disks.stream().anyMatch(disk -> disk.freeBytes() < reserve(disk) / FULL_DIVISOR);
+        boolean fills =
+                pressure.isCausedBy(usage.bytes(), usage.bytes() > task.bytes(), task.pressure);
+        task.pressure = pressure;
         task.usage = usage;
         if (!task.stopping && usage.bytes() > task.limitBytes) {
             stop(
@@ -158,11 +146,7 @@ public final class StorageMonitor implements AutoCloseable {
                     "the task uses %d MiB of ephemeral storage, and its limit is %d MiB"
                             .formatted(usage.bytes() >> 20, task.limitBytes >> 20));
         }
-        return usage.bytes() > reserve && (grew || full || task.stopping);
-    }
-
-    private static long reserve(DiskSpace disk) {
-        return Math.min(MAX_RESERVE_BYTES, disk.bytes() / 100 * RESERVE_PERCENT);
+        return fills || (task.stopping && usage.bytes() > pressure.reserveBytes());
     }
 
     private static long measure(Task task) {

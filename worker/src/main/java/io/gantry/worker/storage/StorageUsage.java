@@ -21,7 +21,9 @@ record StorageUsage(long bytes, long upperBound, long freeBytes, long measuredAt
                 bytes, upperBound + Math.max(0, freeBytes - now), now, measuredAtNanos);
     }
 
-    boolean mayExceed(long limitBytes, long nowNanos) {
-        return upperBound > limitBytes || nowNanos - measuredAtNanos > MAX_AGE.toNanos();
+    /** Whether the task may have grown, to more than its limit or than a scarce disk's reserve. */
+    boolean needsMeasuring(long limitBytes, DiskPressure disks, long nowNanos) {
+        return upperBound > Math.max(bytes, Math.min(limitBytes, disks.reserveBytes()))
+                || nowNanos - measuredAtNanos > MAX_AGE.toNanos();
     }
 }

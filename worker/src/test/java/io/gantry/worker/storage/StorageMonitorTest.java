@@ -70,6 +70,14 @@ final class StorageMonitorTest {
     }
 
     @Test
+    void anIdleTaskOnANearlyFullDiskIsNotMeasuredAgain() {
+        var disks = DiskPressure.of(List.of(new DiskSpace(100 * MIB, 5 * MIB, 0, 0)));
+        var usage = StorageUsage.measured(50 * MIB, 5 * MIB, 0);
+        assertThat(usage.withFreeBytes(5 * MIB).needsMeasuring(80 * MIB, disks, 1)).isFalse();
+        assertThat(usage.withFreeBytes(4 * MIB).needsMeasuring(80 * MIB, disks, 1)).isTrue();
+    }
+
+    @Test
     void aNearlyFullDiskStopsTheLargestTaskAndNoSmallOne() throws Exception {
         add("large", 100);
         add("medium", 100);
@@ -82,6 +90,7 @@ final class StorageMonitorTest {
         monitor.check();
         for (String task : List.of("large", "medium", "small")) {
             Files.write(disk.resolve(task + "/2"), new byte[1 << 16]);
+            free -= 1 << 16;
         }
         monitor.check();
         monitor.check();
