@@ -50,7 +50,11 @@ public final class HostGuarantees {
         List<HostGuarantee> required = policy.requiredGuarantees();
         return required != null
                 && required.contains(HostGuarantee.TRAFFIC_ENCRYPTION)
-                && policy.encryptsTraffic()
+                && lacksTrafficEncryption(policy, worker);
+    }
+
+    private static boolean lacksTrafficEncryption(Policy policy, Worker worker) {
+        return policy.encryptsTraffic()
                 && !worker.attributes().containsKey(HostGuarantee.TRAFFIC_ENCRYPTION.capability());
     }
 
@@ -74,7 +78,7 @@ public final class HostGuarantees {
             // Every Fargate task has a limit, 20 GiB by default.
             case EPHEMERAL_STORAGE -> !capable && launchType.equals(Capacity.FARGATE);
             case TRAFFIC_ENCRYPTION ->
-                    !capable && footprint.network() != null && state.policy().encryptsTraffic();
+                    footprint.network() != null && lacksTrafficEncryption(state.policy(), worker);
         };
     }
 
