@@ -199,7 +199,7 @@ public final class WorkerAgent implements AutoCloseable {
                         () -> opened.identity().containerInstanceArn(),
                         credentials,
                         this::statistics,
-                        task -> networks == null ? null : networks.namespace(task),
+                        task -> networks == null ? null : networks.tasks().namespace(task),
                         droppedLogEvents::sum,
                         new EcsCalls(transport, Clock.system(), nodes.endpoints()),
                         new KeySigner(accessKey(), config.region()),
@@ -358,7 +358,7 @@ public final class WorkerAgent implements AutoCloseable {
                                 nodes.endpoints(), accessKey(), this::containerInstanceArn),
                         credentials::get,
                         authorities);
-        TaskNetworks vpcs = networks == null ? TaskNetworks.DISABLED : networks;
+        TaskNetworks vpcs = networks == null ? TaskNetworks.DISABLED : networks.tasks();
         boolean engine =
                 switch (config.engine()) {
                     case DOCKER -> true;

@@ -85,7 +85,7 @@ public final class WorkerChecks implements AutoCloseable {
         List<LocalTask> running = logic.state().open().values().filter(WorkerChecks::runs).toList();
         if (networks != null) {
             running.stream()
-                    .map(task -> networks.namespace(task.spec()))
+                    .map(task -> networks.tasks().namespace(task.spec()))
                     .filter(Objects::nonNull)
                     .findFirst()
                     .ifPresent(namespace -> found.put("awsvpc", namespace));

@@ -163,13 +163,13 @@ public final class BalancerHost implements AutoCloseable {
         boolean running = Files.exists(files().desired());
         List<WiredNode> wired =
                 running || !message.balancers().isEmpty()
-                        ? networks.wire(message.balancers(), errors)
+                        ? networks.listeners().wire(message.balancers(), errors)
                         : List.of();
         var desired =
                 new Desired(
                         message.sequence(),
                         wired,
-                        networks.nameServers(message.dns(), errors),
+                        networks.listeners().nameServers(message.dns(), errors),
                         new ServedClients.Desired(
                                 networks.serviceConnect().directory().toString(),
                                 message.serviceConnect()),

@@ -1,6 +1,5 @@
 package io.gantry.worker.network;
 
-import io.gantry.common.acs.AcsNetworkInterface;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.doctor.Finding;
@@ -13,8 +12,6 @@ import io.gantry.common.traffic.BalancerNode;
 import io.gantry.worker.network.NetworkSettings.Mode;
 import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,17 +28,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the desired state of VPCs from the control plane and attaches tasks to them. One thread
- * makes all changes; it skips states that were superseded and retries what failed. The {@link
- * HostMonitor} shares it.
+ * Applies the control plane's desired state of VPCs to this machine. One thread makes all changes;
+ * it skips states that were superseded and retries what failed. The {@link HostMonitor} shares it.
  */
-public final class VpcNetworks implements TaskNetworks, AutoCloseable {
+public final class VpcNetworks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(VpcNetworks.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration RETRY = Duration.ofSeconds(2);
@@ -72,7 +67,7 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
 
     private record Desired(List<VpcNetwork> vpcs, DnsConfig dns, boolean restored) {}
 
-    private record Attachment(VpcNetwork vpc, Interface eni) {}
+    record Attachment(VpcNetwork vpc, Interface eni) {}
 
     /**
      * Changes nothing on the machine before the first {@link #update}.
@@ -145,6 +140,14 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         } catch (IOException failure) {
             throw new IllegalStateException(failure.getMessage(), failure);
         }
+    }
+
+    public TaskAttachments tasks() {
+        return new TaskAttachments(this, plane, tunnel, directory);
+    }
+
+    public ListenerWiring listeners() {
+        return new ListenerWiring(this, plane, settings.dnsListener());
     }
 
     public ServiceConnectTasks serviceConnect() {
@@ -259,23 +262,8 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         }
     }
 
-    @Override
-    public Addresses await(AcsTask task) throws InterruptedException {
-        Attachment attachment = attachment(task);
-        Interface eni = attachment.eni();
-        if (plane == null && serviceConnect.contains(eni.task())) {
-            throw TaskNetworks.failure(
-                    "Service Connect needs a worker that runs as root and enforces awsvpc; this one emulates it");
-        }
-        String resolver = new LocalVpc(attachment.vpc(), tunnel).resolver();
-        return new Addresses(
-                plane != null,
-                eni.privateIp(),
-                plane == null ? EmulatedAddresses.of(eni) : eni.publicIp(),
-                resolver);
-    }
-
-    private Attachment attachment(AcsTask task) throws InterruptedException {
+    /** Waits until the interface of the task is known, and its VPC is applied. */
+    Attachment attachment(AcsTask task) throws InterruptedException {
         String id = task.arn().substring(task.arn().lastIndexOf('/') + 1);
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
@@ -294,6 +282,11 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         }
     }
 
+    /** The interface of a task or balancer node in the state that was applied last. */
+    @Nullable Attachment find(String owner) {
+        return find(applied.vpcs(), owner);
+    }
+
     private static @Nullable Attachment find(List<VpcNetwork> vpcs, String taskId) {
         for (VpcNetwork vpc : vpcs) {
             for (Interface eni : vpc.interfaces()) {
@@ -305,167 +298,7 @@ public final class VpcNetworks implements TaskNetworks, AutoCloseable {
         return null;
     }
 
-    @Override
-    public void attach(AcsTask task, long pid, @Nullable Path hosts)
-            throws IOException, InterruptedException {
-        Attachment attachment = attachment(task);
-        Path namespace = Path.of("/proc/" + pid + "/ns/net");
-        onLoop(
-                () -> {
-                    Objects.requireNonNull(plane)
-                            .attach(attachment.vpc(), attachment.eni(), mac(task), namespace);
-                    return namespace;
-                });
-        Interface eni = attachment.eni();
-        if (Boolean.TRUE.equals(task.enableFaultInjection())) {
-            onLoop(() -> Objects.requireNonNull(plane).nameNamespace(eni, pid));
-        }
-        if (serviceConnect.contains(eni.task())) {
-            if (hosts == null || !Files.isWritable(hosts)) {
-                throw TaskNetworks.failure(
-                        "Service Connect needs to write the pause container's hosts file, which the worker cannot see: "
-                                + hosts);
-            }
-            serviceConnect.join(
-                    eni.task(),
-                    onLoop(() -> Objects.requireNonNull(plane).nameNamespace(eni, pid)),
-                    hosts);
-        }
-    }
-
-    @Override
-    public List<String> createNamespace(AcsTask task) throws IOException, InterruptedException {
-        Attachment attachment = attachment(task);
-        String resolver = new LocalVpc(attachment.vpc(), tunnel).resolver();
-        Path resolvConf = directory.resolve("resolv-" + resolver + ".conf");
-        Path namespace =
-                onLoop(
-                        () -> {
-                            // In place, as other tasks have it mounted; a power cut may have torn
-                            // it.
-                            Files.createDirectories(directory);
-                            try (var file = new RandomAccessFile(resolvConf.toFile(), "rw")) {
-                                file.writeBytes("nameserver " + resolver + '\n');
-                                file.setLength(file.getFilePointer());
-                            }
-                            return Objects.requireNonNull(plane)
-                                    .createNamespace(attachment.vpc(), attachment.eni(), mac(task));
-                        });
-        var prefix =
-                new ArrayList<>(
-                        List.of(
-                                Shell.require("nsenter"),
-                                "--net=" + namespace,
-                                Shell.require("unshare"),
-                                "--mount",
-                                "--propagation=slave"));
-        prefix.addAll(withFile(resolvConf, "/etc/resolv.conf"));
-        String id = attachment.eni().task();
-        if (serviceConnect.contains(id)) {
-            prefix.addAll(withFile(serviceConnect.join(id, namespace, null), "/etc/hosts"));
-        }
-        return prefix;
-    }
-
-    /** The network namespace of a task that enables fault injection; null if it has none. */
-    public @Nullable Path namespace(AcsTask task) {
-        var names = new NetworkNames(tunnel.port());
-        return task.elasticNetworkInterfaces().stream()
-                .flatMap(eni -> Stream.ofNullable(eni.ec2Id()))
-                .map(id -> NetworkNames.NAMESPACES.resolve(names.taskNamespace(id)))
-                .filter(Files::exists)
-                .findFirst()
-                .orElse(null);
-    }
-
-    /** The prefix that runs a command with a file mounted over another. */
-    private static List<String> withFile(Path file, String target) throws IOException {
-        return List.of(
-                Shell.require("sh"),
-                "-c",
-                Shell.require("mount") + " --bind \"$0\" " + target + " && exec \"$@\"",
-                file.toString());
-    }
-
-    /**
-     * Connects balancer nodes to their VPCs and forwards their ports, after the last {@link
-     * #update} has been applied.
-     *
-     * @param errors gets, by id, why a node is left out
-     */
-    public List<WiredNode> wire(List<BalancerNode> nodes, Map<String, String> errors)
-            throws InterruptedException {
-        if (plane == null && nodes.isEmpty()) {
-            return List.of();
-        }
-        return onLoop(
-                () -> {
-                    var wired = new ArrayList<WiredNode>();
-                    for (BalancerNode node : nodes) {
-                        Attachment found = find(applied.vpcs(), node.id());
-                        if (found == null) {
-                            // A later update has removed the node.
-                            continue;
-                        }
-                        try {
-                            wired.add(
-                                    plane == null
-                                            ? EmulatedAddresses.wire(node, found.vpc())
-                                            : plane.wire(node, found.vpc(), found.eni()));
-                        } catch (IOException failure) {
-                            errors.put(node.id(), String.valueOf(failure.getMessage()));
-                        }
-                    }
-                    if (plane != null) {
-                        plane.forwardListeners(nodes);
-                    }
-                    return wired;
-                });
-    }
-
-    /**
-     * The name servers that have zones, after the last {@link #update} has been applied.
-     *
-     * @param errors gets an entry if a VPC is left out
-     */
-    public List<WiredNameServer> nameServers(DnsConfig dns, Map<String, String> errors)
-            throws InterruptedException {
-        var servers = new ArrayList<WiredNameServer>();
-        DataPlane enforced = plane;
-        if (enforced != null && !dns.vpcs().isEmpty()) {
-            servers.addAll(
-                    onLoop(
-                            () ->
-                                    dns.vpcs().stream()
-                                            .flatMap(
-                                                    zones ->
-                                                            Stream.ofNullable(
-                                                                    enforced.resolver(dns, zones)))
-                                            .toList()));
-            if (servers.size() < dns.vpcs().size()) {
-                errors.put("resolvers", "a VPC has no router");
-            }
-        }
-        DnsListener listener = settings.dnsListener();
-        if (listener != null && !dns.published().isEmpty()) {
-            servers.add(
-                    new WiredNameServer(
-                            null,
-                            listener.address(),
-                            listener.port(),
-                            List.of(),
-                            dns.select(dns.published())));
-        }
-        return servers;
-    }
-
-    private static String mac(AcsTask task) {
-        List<AcsNetworkInterface> interfaces = task.elasticNetworkInterfaces();
-        String assigned = interfaces.isEmpty() ? null : interfaces.getFirst().macAddress();
-        return assigned == null ? NetworkNames.mac(task.arn()) : assigned;
-    }
-
-    private <T> T onLoop(Callable<T> change) throws InterruptedException {
+    <T> T onLoop(Callable<T> change) throws InterruptedException {
         var result = new FutureTask<>(change);
         loop.run(result);
         try {

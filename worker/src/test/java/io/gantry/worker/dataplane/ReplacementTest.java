@@ -258,8 +258,9 @@ final class ReplacementTest {
         startWorker(classPath);
         host.update(state());
         List<String> task =
-                networks.createNamespace(
-                        AcsTask.run(ARN, "web", "1").networkMode("awsvpc").build());
+                networks.tasks()
+                        .createNamespace(
+                                AcsTask.run(ARN, "web", "1").networkMode("awsvpc").build());
         Process inside =
                 load(
                         task,

@@ -77,6 +77,7 @@ final class ServiceConnectNamespaceTest {
             vpc.describe(ARN);
             List<String> prefix =
                     vpc.networks()
+                            .tasks()
                             .createNamespace(
                                     AcsTask.run(ARN, "web", "1").networkMode("awsvpc").build());
             Process task = start(prefix, "python3", "-S", "-c", TASK);

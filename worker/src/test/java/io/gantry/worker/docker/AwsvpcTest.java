@@ -29,7 +29,7 @@ final class AwsvpcTest {
     @TempDir Path directory;
 
     private AcsTask start(OneTaskVpc vpc, AcsContainer sidecar) throws InterruptedException {
-        engine.restart(vpc.networks(), OneTaskVpc.ENDPOINT);
+        engine.restart(vpc.networks().tasks(), OneTaskVpc.ENDPOINT);
         AcsTask task = engine.task(WEB, sidecar).networkMode("awsvpc").build();
         vpc.describe(task.arn());
         assertThat(engine.start(task, WEB).bindings()).isEmpty();

@@ -37,7 +37,7 @@ final class ServiceConnectContainersTest {
                                         + " wget -qO- http://db.shop:8080/ 2>&1; wget -qO- http://back:8080/ 2>&1; true")
                         .build();
         try (var vpc = new OneTaskVpc(Mode.ENFORCED, directory)) {
-            engine.restart(vpc.networks(), OneTaskVpc.ENDPOINT);
+            engine.restart(vpc.networks().tasks(), OneTaskVpc.ENDPOINT);
             AcsTask task = engine.task(WEB, caller).networkMode("awsvpc").build();
             try (var proxy = new OneTaskProxy(vpc, task.arn(), directory)) {
                 var back = endpoint("back", 8080, AppProtocol.HTTP, 8080);
@@ -57,7 +57,7 @@ final class ServiceConnectContainersTest {
     @Test
     void aWorkerThatEmulatesAwsvpcSaysWhyTheTaskFails() throws Exception {
         try (var vpc = new OneTaskVpc(Mode.EMULATED, directory)) {
-            engine.restart(vpc.networks(), OneTaskVpc.ENDPOINT);
+            engine.restart(vpc.networks().tasks(), OneTaskVpc.ENDPOINT);
             AcsTask task = engine.task(WEB).networkMode("awsvpc").build();
             try (var proxy = new OneTaskProxy(vpc, task.arn(), directory)) {
                 proxy.serve();

@@ -109,7 +109,7 @@ final class HostFlushTest {
                             List.of(),
                             List.of());
             var node = new BalancerNode("node", "192.0.2.97", List.of(), List.of(), config);
-            assertThat(networks.wire(List.of(node), new HashMap<>())).hasSize(1);
+            assertThat(networks.listeners().wire(List.of(node), new HashMap<>())).hasSize(1);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.gantry.worker.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
@@ -26,9 +27,7 @@ final class VpcNetworksTest {
                                     List.of(),
                                     List.of())),
                     DnsConfig.NONE);
-            while (networks.findings().isEmpty()) {
-                Thread.sleep(20);
-            }
+            await().forever().until(() -> !networks.findings().isEmpty());
             assertThat(networks.findings())
                     .anyMatch(
                             finding ->
@@ -38,9 +37,7 @@ final class VpcNetworksTest {
                                                             "the network of vpc-bad is not applied: "));
 
             networks.update(List.of(), DnsConfig.NONE);
-            while (!networks.findings().isEmpty()) {
-                Thread.sleep(20);
-            }
+            await().forever().until(() -> networks.findings().isEmpty());
         }
     }
 }

@@ -51,7 +51,7 @@ final class ProcessAwsvpcTest {
                                 processes,
                                 OneTaskVpc.ENDPOINT,
                                 ContainerNeeds.NONE,
-                                vpc.networks(),
+                                vpc.networks().tasks(),
                                 events::add)) {
             runtime.create(new AgentAction.Create(key, task, container));
             assertThat(events.poll(200, TimeUnit.MILLISECONDS))
