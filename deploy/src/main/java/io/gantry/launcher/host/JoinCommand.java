@@ -139,7 +139,7 @@ public final class JoinCommand implements Callable<Integer> {
         if (service.files().isInstalled(Kind.WORKER, client.pin())) {
             worker.validateKey(client.nodes());
             worker.validateBalancerRange(balancerRange);
-            if (worker.requiresEngine()) {
+            if (worker.mayUseEngine()) {
                 var _ = changes.provideEngine(service);
             }
         } else {

@@ -84,8 +84,8 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
         }
     }
 
-    boolean requiresEngine() {
-        return "docker".equals(settings().raw("ENGINE"));
+    boolean mayUseEngine() {
+        return !"process".equals(settings().raw("ENGINE"));
     }
 
     private Settings settings() {

@@ -67,7 +67,8 @@ public final class Leftovers {
 
     /** Those of a worker that "gantry join" has set up. */
     public static Leftovers of(WorkerConfig config) {
-        boolean containers = mayHaveContainers(config) && ContainerEngine.answers();
+        boolean containers =
+                config.engine() != WorkerConfig.Engine.PROCESS && ContainerEngine.answers();
         return new Leftovers(
                 containers ? EngineKind.DOCKER : EngineKind.PROCESS,
                 List.of(
@@ -78,27 +79,23 @@ public final class Leftovers {
                                 config.network().tunnelPort())));
     }
 
-    /** Whether a worker has used an engine, as far as this machine shows. */
+    /** Whether a worker can have used an engine. */
     public static boolean mayHaveContainers(WorkerConfig config) {
-        String[] processes = config.dataDirectory().resolve("processes").toFile().list();
         return switch (config.engine()) {
             case DOCKER -> true;
             case PROCESS -> false;
-            case AUTO ->
-                    (processes == null || processes.length == 0)
-                            && (UsualEngine.isLikely()
-                                    || Tool.exists("docker")
-                                    || Tool.exists("podman"));
+            case AUTO -> UsualEngine.isLikely() || Tool.exists("docker") || Tool.exists("podman");
         };
     }
 
-    /** The number of containers or processes that run. */
+    /** The number of containers and processes that run; "engine: auto" can have used both. */
     public int running() {
+        int processes = writing(1).size();
         if (engineKind != EngineKind.DOCKER) {
-            return writing(1).size();
+            return processes;
         }
         try (ContainerEngine engine = ContainerEngine.open()) {
-            return engine == null ? 0 : runningIn(engine).size();
+            return processes + (engine == null ? 0 : runningIn(engine).size());
         }
     }
 
@@ -120,7 +117,7 @@ public final class Leftovers {
 
     /** Ends them; tells how many there were. */
     public int stop() {
-        int tasks = engineKind == EngineKind.DOCKER ? removeContainers() : endProcesses();
+        int tasks = endProcesses() + (engineKind == EngineKind.DOCKER ? removeContainers() : 0);
         workers.forEach(this::unmountVolumes);
         agents().forEach(EfsMounts::unmountAll);
         return tasks;
@@ -276,9 +273,10 @@ public final class Leftovers {
         return tasks.size();
     }
 
-    /** Processes with one of these streams beneath the data directory of a worker. */
+    /** Processes with one of these streams in the files of a worker's tasks. */
     private List<ProcessId> writing(int... streams) {
-        List<Path> directories = workers.stream().map(Worker::data).toList();
+        List<Path> directories =
+                workers.stream().map(each -> each.data().resolve("processes")).toList();
         var found = new ArrayList<ProcessId>();
         for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
             for (int stream : streams) {
