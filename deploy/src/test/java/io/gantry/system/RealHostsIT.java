@@ -319,6 +319,17 @@ final class RealHostsIT {
     @Test
     @Order(11)
     @Tag("vm-power")
+    void aRepeatedJoinChangesOnlyWhatIsMissing() {
+        VirtualMachine first = installation.machines.getFirst();
+        first.run("systemctl disable docker.service docker.socket");
+        assertThat(first.run(installation.joinCommand + " --peer-range 10.77.0.0/16"))
+                .contains("engine.conf", "ran ufw allow from 10.77.0.0/16");
+        assertThat(first.run(installation.joinCommand)).doesNotContain("ran ", "wrote ");
+    }
+
+    @Test
+    @Order(12)
+    @Tag("vm-power")
     void theStackAndAVolumesSyncedDataOutlivePowerCuts() throws IOException {
         tasks.register(
                 "kept",
@@ -360,7 +371,7 @@ final class RealHostsIT {
     }
 
     @Test
-    @Order(12)
+    @Order(13)
     @Tag("vm-power")
     void aRevokedWorkerIsNoPeerAnyMore() {
         VirtualMachine first = installation.machines.getFirst();
@@ -377,10 +388,11 @@ final class RealHostsIT {
     }
 
     @Test
-    @Order(13)
+    @Order(14)
     @Tag("vm-power")
     void leaveUndoesTheChangesToTheHost() {
         VirtualMachine first = installation.machines.getFirst();
+        assertThat(first.attempt("dpkg --remove gantry").output()).contains("gantry leave");
         assertThat(first.attempt("gantry leave").output()).contains("The worker runs");
         assertThat(first.attempt("DOCKER_HOST=unix:///run/absent.sock gantry leave").output())
                 .contains("engine does not answer");
@@ -392,6 +404,7 @@ final class RealHostsIT {
                                             "ufw show added; find /etc/firewalld /etc/docker /etc/containers; nft list tables; iptables-save; ip xfrm policy; ip netns; ip -o address; ip -o link; docker ps -a; findmnt; systemctl list-units --state=running"))
                             .doesNotContain(
                                     "gantry", "GANTRY", "gvpc", "busybox", "8703", "169.254.170.2");
+                    machine.run("dpkg --remove gantry");
                 });
     }
 }

@@ -29,6 +29,9 @@ final class VmInstallation implements AutoCloseable {
 
     final List<VirtualMachine> machines;
 
+    /** The command that makes a machine a worker. */
+    String joinCommand;
+
     VmInstallation(Path directory) throws IOException {
         lan = new Host(directory, VirtualMachine.GATEWAY);
         lan.limit = VirtualMachine.LIMIT;
@@ -58,7 +61,7 @@ final class VmInstallation implements AutoCloseable {
                 .forEach(each -> lan.environment.put(each.group(1), each.group(2)));
         Matcher join = Pattern.compile("gantry join \\S+ --token worker.*").matcher(printed);
         assertThat(join.find()).as(printed).isTrue();
-        String command = join.group();
+        joinCommand = join.group();
         pushImage();
         onBoth(
                 machine -> {
@@ -69,7 +72,7 @@ final class VmInstallation implements AutoCloseable {
                                     : "systemctl enable --now firewalld");
                     machine.put(deb, "gantry.deb");
                     machine.run(INSTALL);
-                    String joined = machine.run(command);
+                    String joined = machine.run(joinCommand);
                     System.out.println(joined);
                     assertThat(joined)
                             .contains(

@@ -6,7 +6,6 @@ import io.gantry.launcher.text.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,8 +27,8 @@ record Firewalld(Path directory, Progress progress) {
             """;
 
     /**
-     * Keeps the rules of earlier calls. Runs {@code reload} after a change, and undoes the change
-     * if it fails.
+     * Replaces the rules of earlier calls. Runs {@code reload} after a change, and undoes the
+     * change if it fails.
      */
     void admit(String name, List<Opening> openings, Runnable reload) throws IOException {
         var previous = new HashMap<Path, String>();
@@ -76,24 +75,14 @@ record Firewalld(Path directory, Progress progress) {
         return changed;
     }
 
-    private Map<Path, String> files(String name, List<Opening> openings) throws IOException {
+    private Map<Path, String> files(String name, List<Opening> openings) {
         var files = new LinkedHashMap<Path, String>();
-        var rules = new ArrayList<String>();
-        if (Files.exists(policy(name))) {
-            Files.readAllLines(policy(name)).stream()
-                    .filter(line -> line.matches(" *<rule .*</rule>"))
-                    .forEach(line -> rules.add(line.strip()));
-        }
-        openings.stream()
-                .filter(each -> each.device().isEmpty())
-                .map(Firewalld::rule)
-                .forEach(rules::add);
-        rules.removeAll(
-                openings.stream().flatMap(Opening::superseded).map(Firewalld::rule).toList());
+        Stream<String> rules =
+                openings.stream().filter(each -> each.device().isEmpty()).map(Firewalld::rule);
         files.put(
                 policy(name),
                 "<policy target=\"CONTINUE\">\n  <ingress-zone name=\"ANY\"/>\n  <egress-zone name=\"HOST\"/>\n%s</policy>\n"
-                        .formatted(lines(rules.stream())));
+                        .formatted(lines(rules)));
         List<Opening> ofTasks =
                 openings.stream()
                         .filter(each -> each.device().equals(Opening.TASK_DEVICES))

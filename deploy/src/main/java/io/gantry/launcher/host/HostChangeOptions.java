@@ -1,5 +1,6 @@
 package io.gantry.launcher.host;
 
+import io.gantry.common.config.TextFile;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.launcher.local.ContainerEngine;
@@ -50,6 +51,10 @@ final class HostChangeOptions {
     void validate() {
         var _ = parse("--peer-range", ranges);
         var _ = parse("--client-range", clients);
+        if (none && !(ranges.isEmpty() && clients.isEmpty())) {
+            throw new Failure(
+                    "--peer-range and --client-range change the firewall, which --no-host-changes forbids.");
+        }
     }
 
     private static List<Cidr> parse(String option, List<String> ranges) {
@@ -78,33 +83,37 @@ final class HostChangeOptions {
                     Kind.CONTROL_PLANE,
                     Opening.ofNode(
                             config.self().basePort(),
-                            peers(config.self().host(), others),
-                            clients(files)));
+                            peers(files, config.self().host(), others),
+                            texts(
+                                    addToFile(
+                                            files,
+                                            "client-ranges",
+                                            parse("--client-range", clients)))));
         }
     }
 
-    /** Keeps the ranges, so that a later run without them does not open the API again. */
-    private List<String> clients(HostFiles files) throws IOException {
-        Path file = files.authority().resolveSibling("client-ranges");
-        List<Cidr> networks =
+    /** Returns all ranges of the file, so that a later run without them changes nothing. */
+    private static List<Cidr> addToFile(HostFiles files, String name, List<Cidr> added)
+            throws IOException {
+        Path file = files.authority().resolveSibling(name);
+        String text = Files.exists(file) ? TextFile.read(file) : "";
+        List<Cidr> stored =
                 parse(
                         file.toString(),
-                        Files.exists(file)
-                                ? Files.readAllLines(file).stream()
-                                        .filter(line -> !line.isBlank())
-                                        .toList()
-                                : List.of());
-        networks.addAll(parse("--client-range", clients));
-        if (!clients.isEmpty()) {
+                        text.lines()
+                                .map(line -> line.replaceFirst("#.*", ""))
+                                .filter(line -> !line.isBlank())
+                                .toList());
+        List<Cidr> missing =
+                added.stream().filter(each -> !stored.contains(each)).distinct().toList();
+        if (!missing.isEmpty()) {
             HostFiles.write(
                     file,
-                    networks.stream()
-                            .distinct()
-                            .map(each -> each + "\n")
-                            .collect(Collectors.joining()),
+                    Stream.concat(text.lines(), missing.stream().map(Cidr::toString))
+                            .collect(Collectors.joining("\n", "", "\n")),
                     HostFiles.PUBLIC);
         }
-        return texts(networks);
+        return Stream.concat(stored.stream(), missing.stream()).toList();
     }
 
     boolean hasClients() {
@@ -126,12 +135,13 @@ final class HostChangeOptions {
             changes.trust(config.endpoints());
             changes.admit(
                     Kind.WORKER,
-                    Opening.ofWorker(config, peers(config.network().tunnelAddress(), List.of())));
+                    Opening.ofWorker(
+                            config, peers(files, config.network().tunnelAddress(), List.of())));
         }
     }
 
-    /** This machine's network, those that are given, and the nodes outside of them. */
-    private List<String> peers(String host, List<URI> nodes) throws IOException {
+    /** This machine's network, those that were ever given, and the nodes outside of them. */
+    private List<String> peers(HostFiles files, String host, List<URI> nodes) throws IOException {
         var networks = new ArrayList<Cidr>();
         for (InetAddress ip : InetAddress.getAllByName(host)) {
             NetworkInterface device = NetworkInterface.getByInetAddress(ip);
@@ -142,12 +152,12 @@ final class HostChangeOptions {
                 }
             }
         }
-        networks.addAll(parse("--peer-range", ranges));
+        networks.addAll(addToFile(files, "peer-ranges", parse("--peer-range", ranges)));
         for (URI node : nodes) {
             for (InetAddress ip : InetAddress.getAllByName(node.getHost())) {
                 if (ip instanceof Inet4Address
                         && networks.stream().noneMatch(each -> each.contains(network(ip, 32)))) {
-                    networks.add(network(ip, 32));
+                    networks.addAll(addToFile(files, "peer-ranges", List.of(network(ip, 32))));
                 }
             }
         }
@@ -155,10 +165,7 @@ final class HostChangeOptions {
     }
 
     private static List<String> texts(List<Cidr> networks) {
-        return networks.stream()
-                .map(each -> each.toString().replaceFirst("/32$", ""))
-                .distinct()
-                .toList();
+        return networks.stream().distinct().map(Cidr::toString).toList();
     }
 
     private static Cidr network(InetAddress ip, int prefix) {

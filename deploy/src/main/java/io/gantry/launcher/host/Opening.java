@@ -1,12 +1,15 @@
 package io.gantry.launcher.host;
 
 import io.gantry.common.doctor.Probe;
+import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.network.BalancerFronts;
 import io.gantry.worker.network.DnsListener;
 import io.gantry.worker.network.NetworkSettings;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +26,22 @@ record Opening(
     private static final List<String> TRANSPORTS = List.of("tcp", "udp");
     private static final int DNS_PORT = 53;
 
+    /** Writes addresses as ufw prints them. */
+    Opening {
+        from = normalize(from);
+        to = normalize(to);
+    }
+
+    private static String normalize(String range) {
+        Cidr network = Cidr.parse(range.contains("/") ? range : range + "/32");
+        if (network == null) {
+            return range;
+        }
+        return network.first() == 0 && network.prefix() % 32 == 0
+                ? ""
+                : network.toString().replaceFirst("/32$", "");
+    }
+
     /**
      * Raft and Hazelcast for the peers; the API also for the clients, or for all if none is named.
      */
@@ -36,12 +55,21 @@ record Opening(
 
     static List<Opening> ofWorker(WorkerConfig config, List<String> peers) {
         var openings = new ArrayList<Opening>();
-        int endpoint = config.local().port();
-        if (endpoint != 0) {
-            for (String device : List.of("docker0", "podman0", TASK_DEVICES)) {
-                openings.add(new Opening(device, "", "", "tcp", endpoint, endpoint));
-            }
-        }
+        // Tasks call the worker's endpoint, and the API of a node on the same machine.
+        IntStream.concat(
+                        IntStream.of(config.local().port()),
+                        config.endpoints().stream().mapToInt(URI::getPort))
+                .filter(port -> port > 0)
+                .distinct()
+                .forEach(
+                        port ->
+                                Stream.of("docker0", "podman0", TASK_DEVICES)
+                                        .forEach(
+                                                device ->
+                                                        openings.add(
+                                                                new Opening(
+                                                                        device, "", "", "tcp", port,
+                                                                        port))));
         NetworkSettings network = config.network();
         if (network.mode() == NetworkSettings.Mode.DISABLED) {
             return openings;
@@ -74,13 +102,6 @@ record Opening(
             }
         }
         return openings;
-    }
-
-    /** The wider opening that this one replaces, if it names a source. */
-    Stream<Opening> superseded() {
-        return from.isEmpty()
-                ? Stream.empty()
-                : Stream.of(new Opening(device, "", to, protocol, firstPort, lastPort));
     }
 
     String ports(char separator) {

@@ -35,27 +35,23 @@ record Ufw(Function<List<String>, String> ufw, Progress progress) {
                         opening.protocol());
     }
 
-    /** A rule that the operator has added stays the operator's. */
+    /** Adds before it deletes. A rule that the operator has added stays the operator's. */
     void admit(String name, List<Opening> openings) {
         List<String> added = added();
         List<String> present = added.stream().map(Ufw::withoutComment).toList();
-        for (String rule : openings.stream().map(Ufw::rule).distinct().toList()) {
-            if (!present.contains(rule)) {
-                run(rule + " comment " + name);
-            }
-        }
-        openings.stream()
-                .flatMap(Opening::superseded)
-                .map(Ufw::rule)
-                .distinct()
-                .filter(rule -> added.contains(rule + " comment '" + name + '\''))
+        List<String> wanted = openings.stream().map(Ufw::rule).distinct().toList();
+        wanted.stream()
+                .filter(rule -> !present.contains(rule))
+                .forEach(rule -> run(rule + " comment " + name));
+        added.stream()
+                .filter(rule -> rule.endsWith(" comment '" + name + '\''))
+                .map(Ufw::withoutComment)
+                .filter(rule -> !wanted.contains(rule))
                 .forEach(rule -> run("delete " + rule));
     }
 
     void remove(String name) {
-        added().stream()
-                .filter(rule -> rule.endsWith(" comment '" + name + '\''))
-                .forEach(rule -> run("delete " + withoutComment(rule)));
+        admit(name, List.of());
     }
 
     private List<String> added() {

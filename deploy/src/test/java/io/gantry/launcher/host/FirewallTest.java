@@ -3,6 +3,10 @@ package io.gantry.launcher.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.config.Settings;
+import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.kernel.tls.CertificateAuthority;
+import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Progress;
 import io.gantry.worker.WorkerConfig;
@@ -12,21 +16,29 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class FirewallTest {
     private static final List<Opening> WORKER =
             Opening.ofWorker(
                     WorkerConfig.from(
                             Map.of(
-                                            "GANTRY_DATA_DIR", "/nonexistent",
-                                            "GANTRY_AWSVPC", "auto",
-                                            "GANTRY_TUNNEL_ADDRESS", "10.0.0.2",
-                                            "GANTRY_BALANCER_RANGE", "10.0.0.224/28")
+                                            "GANTRY_DATA_DIR",
+                                            "/nonexistent",
+                                            "GANTRY_AWSVPC",
+                                            "auto",
+                                            "GANTRY_ENDPOINTS",
+                                            "http://10.0.0.1:8700",
+                                            "GANTRY_TUNNEL_ADDRESS",
+                                            "10.0.0.2",
+                                            "GANTRY_BALANCER_RANGE",
+                                            "10.0.0.224/28")
                                     ::get),
                     List.of("10.0.0.0/24"));
 
@@ -61,6 +73,9 @@ class FirewallTest {
                         "allow in on docker0 to any port 51679 proto tcp",
                         "allow in on podman0 to any port 51679 proto tcp",
                         "allow in on gvpc+ to any port 51679 proto tcp",
+                        "allow in on docker0 to any port 8700 proto tcp",
+                        "allow in on podman0 to any port 8700 proto tcp",
+                        "allow in on gvpc+ to any port 8700 proto tcp",
                         "allow in on gvpc+ to any port 53 proto tcp",
                         "allow in on gvpc+ to any port 53 proto udp",
                         "allow from 10.0.0.0/24 to any port 8703:8704 proto udp",
@@ -80,6 +95,48 @@ class FirewallTest {
                         "allow from 10.9.0.0/16 to any port 8700 proto tcp comment n",
                         "allow from 10.0.0.0/24 to any port 8700 proto tcp comment n",
                         "allow from 10.0.0.0/24 to any port 8701:8702 proto tcp comment n");
+    }
+
+    @Test
+    void rangesAreWrittenAsUfwPrintsThem() {
+        ufw("ufw allow 8700/tcp comment 'n'\nufw allow from 10.0.0.7 to any port 8700 proto tcp comment 'n'\n")
+                .admit("n", Opening.ofNode(8700, List.of(), List.of("0.0.0.0/0", "10.0.0.7/32")));
+        assertThat(commands).isEmpty();
+    }
+
+    private String join(Path root, String... options) throws IOException {
+        var changes = CommandLine.populateCommand(new HostChangeOptions(), options);
+        changes.validate();
+        Path policy =
+                Files.createDirectories(root.resolve("etc/firewalld"))
+                        .resolve("policies/gantry-node.xml");
+        var files = new HostFiles(root);
+        files.writeAuthority(CertificateAuthority.generate(Instant.now()).certificate());
+        changes.applyForNode(
+                files,
+                ControlPlaneConfig.from(
+                        Settings.of(null, Map.of("GANTRY_DATA_DIR", root.toString()))),
+                List.of(),
+                progress);
+        return Files.readString(policy);
+    }
+
+    @Test
+    void aRangeHoldsUntilItIsDeletedFromItsFile(@TempDir Path root) throws IOException {
+        String api = "<source address=\"%s\"/><port port=\"8700\"";
+        join(root, "--peer-range", "10.1.0.0/16");
+        String narrow = join(root, "--client-range", "10.9.0.0/16");
+        assertThat(narrow)
+                .contains(api.formatted("10.1.0.0/16"), api.formatted("10.9.0.0/16"))
+                .doesNotContain("ipv4\"><port");
+        assertThat(join(root)).isEqualTo(narrow);
+
+        Files.writeString(
+                root.resolve("etc/gantry/peer-ranges"),
+                "\uFEFF# racks\r\n\r\n 10.2.0.0/16 # new\r\n");
+        assertThat(join(root)).contains(api.formatted("10.2.0.0/16")).doesNotContain("10.1.0.0");
+        assertThatThrownBy(() -> join(root, "--no-host-changes", "--client-range", "10.9.0.0/16"))
+                .hasMessageContaining("--no-host-changes");
     }
 
     @Test
@@ -119,16 +176,15 @@ class FirewallTest {
     }
 
     @Test
-    void firewalldKeepsEarlierNetworksAndIsLeftAsItWas(@TempDir Path directory) throws IOException {
+    void firewalldHasTheLatestRulesAndIsLeftAsItWas(@TempDir Path directory) throws IOException {
         var firewalld = new Firewalld(directory, progress);
         firewalld.admit(
                 "gantry-node",
                 Opening.ofNode(8700, List.of("10.1.0.0/16"), List.of()),
                 this::reload);
-        firewalld.admit(
-                "gantry-node", Opening.ofNode(8700, List.of("10.0.0.7"), List.of()), this::reload);
-        firewalld.admit(
-                "gantry-node", Opening.ofNode(8700, List.of("10.0.0.7"), List.of()), this::reload);
+        List<Opening> both = Opening.ofNode(8700, List.of("10.1.0.0/16", "10.0.0.7"), List.of());
+        firewalld.admit("gantry-node", both, this::reload);
+        firewalld.admit("gantry-node", both, this::reload);
         assertThat(commands).as("no reload without a change").hasSize(2);
         assertThat(directory.resolve("policies/gantry-node.xml"))
                 .hasContent(
