@@ -11,9 +11,11 @@ import io.gantry.common.acs.AcsVolume;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.FoundContainer.Exit;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -162,7 +164,7 @@ final class LimitsTest {
     }
 
     @Test
-    void aFargateTaskHasBoundedProcessesLogsAndNoSwap() throws Exception {
+    void aFargateTaskHasBoundedProcessesAndNoSwap() throws Exception {
         AcsContainer container =
                 shell("web", "cat /sys/fs/cgroup/pids/pids.max; ulimit -Sn; ulimit -Hn").build();
         AcsTask task = engine.task(container).launchType("FARGATE").limits(0.25, 512).build();
@@ -175,9 +177,19 @@ final class LimitsTest {
         assertThat(engine.log(id).lines()).containsExactly("2048", files, files);
         assertThat(Path.of("/sys/fs/cgroup/pids/ecs", engine.key(container).taskId(), "pids.max"))
                 .hasContent("2048");
-        assertThat(engine.inspect(id).getHostConfig().getLogConfig().getConfig())
-                .containsKey("max-size");
         assertThat(engine.inspect(id).getHostConfig().getMemorySwap()).isIn(512 * MIB, -1L);
+    }
+
+    @Test
+    void theLogOfAFargateTaskIsBounded() throws Exception {
+        AcsContainer container = shell("web", "yes $(printf %08000d 0) | head -n 40000").build();
+        AcsTask task = engine.task(container).launchType("FARGATE").build();
+        String id = engine.start(task, container).runtimeId();
+        assertThat(engine.exited(container).exit().code()).isZero();
+
+        File log = new File(engine.inspect(id).getLogPath());
+        File[] files = log.getParentFile().listFiles((_, name) -> name.startsWith(log.getName()));
+        assertThat(Stream.of(files).mapToLong(File::length).sum()).isBetween(1L, 256 * MIB);
     }
 
     @Test
