@@ -12,6 +12,9 @@ record StorageUsage(long bytes, long upperBound, long freeBytes, long measuredAt
     /** Others may free space as fast as the task takes it. */
     private static final Duration MAX_AGE = Duration.ofMinutes(5);
 
+    /** Logs take a little space all the time; less than this part of the reserve is ignored. */
+    private static final int GROWTH_DIVISOR = 100;
+
     static StorageUsage measured(long bytes, long freeBytes, long nowNanos) {
         return new StorageUsage(bytes, bytes, freeBytes, nowNanos);
     }
@@ -21,9 +24,11 @@ record StorageUsage(long bytes, long upperBound, long freeBytes, long measuredAt
                 bytes, upperBound + Math.max(0, freeBytes - now), now, measuredAtNanos);
     }
 
-    /** Whether the task may have grown, to more than its limit or than a scarce disk's reserve. */
+    /** Whether the task may be above its limit, or have grown on a scarce disk. */
     boolean needsMeasuring(long limitBytes, DiskPressure disks, long nowNanos) {
-        return upperBound > Math.max(bytes, Math.min(limitBytes, disks.reserveBytes()))
+        long reserve = disks.reserveBytes();
+        return upperBound > limitBytes
+                || (upperBound > reserve && upperBound - bytes > reserve / GROWTH_DIVISOR)
                 || nowNanos - measuredAtNanos > MAX_AGE.toNanos();
     }
 }

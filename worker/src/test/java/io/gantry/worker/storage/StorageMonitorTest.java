@@ -73,7 +73,8 @@ final class StorageMonitorTest {
     void anIdleTaskOnANearlyFullDiskIsNotMeasuredAgain() {
         var disks = DiskPressure.of(List.of(new DiskSpace(100 * MIB, 5 * MIB, 0, 0)));
         var usage = StorageUsage.measured(50 * MIB, 5 * MIB, 0);
-        assertThat(usage.withFreeBytes(5 * MIB).needsMeasuring(80 * MIB, disks, 1)).isFalse();
+        assertThat(usage.withFreeBytes(5 * MIB - 4096).needsMeasuring(80 * MIB, disks, 1))
+                .isFalse();
         assertThat(usage.withFreeBytes(4 * MIB).needsMeasuring(80 * MIB, disks, 1)).isTrue();
     }
 
