@@ -1,5 +1,6 @@
 package io.gantry.launcher.host;
 
+import io.gantry.common.config.Settings;
 import io.gantry.common.config.TextFile;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.services.ec2.core.Cidr;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -89,6 +91,9 @@ final class HostChangeOptions {
                                             files,
                                             "client-ranges",
                                             parse("--client-range", clients)))));
+            if (Files.exists(files.config(Kind.WORKER))) {
+                applyForWorker(files, progress);
+            }
         }
     }
 
@@ -133,10 +138,17 @@ final class HostChangeOptions {
             var config = NodeSettings.readWorker(files.config(Kind.WORKER));
             var changes = new HostChanges(files, progress);
             changes.trust(config.endpoints());
+            Path node = files.config(Kind.CONTROL_PLANE);
+            int nodePort =
+                    Files.exists(node)
+                            ? NodeSettings.read(Settings.of(node, Map.of())).self().basePort()
+                            : 0;
             changes.admit(
                     Kind.WORKER,
                     Opening.ofWorker(
-                            config, peers(files, config.network().tunnelAddress(), List.of())));
+                            config,
+                            peers(files, config.network().tunnelAddress(), List.of()),
+                            nodePort));
         }
     }
 

@@ -6,10 +6,8 @@ import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.network.BalancerFronts;
 import io.gantry.worker.network.DnsListener;
 import io.gantry.worker.network.NetworkSettings;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -53,23 +51,16 @@ record Opening(
         return openings;
     }
 
-    static List<Opening> ofWorker(WorkerConfig config, List<String> peers) {
+    /** Takes the API port of a node on the same machine, or 0. */
+    static List<Opening> ofWorker(WorkerConfig config, List<String> peers, int nodePort) {
         var openings = new ArrayList<Opening>();
-        // Tasks call the worker's endpoint, and the API of a node on the same machine.
-        IntStream.concat(
-                        IntStream.of(config.local().port()),
-                        config.endpoints().stream().mapToInt(URI::getPort))
-                .filter(port -> port > 0)
-                .distinct()
-                .forEach(
-                        port ->
-                                Stream.of("docker0", "podman0", TASK_DEVICES)
-                                        .forEach(
-                                                device ->
-                                                        openings.add(
-                                                                new Opening(
-                                                                        device, "", "", "tcp", port,
-                                                                        port))));
+        for (int port : List.of(config.local().port(), nodePort)) {
+            if (port != 0) {
+                for (String device : List.of("docker0", "podman0", TASK_DEVICES)) {
+                    openings.add(new Opening(device, "", "", "tcp", port, port));
+                }
+            }
+        }
         NetworkSettings network = config.network();
         if (network.mode() == NetworkSettings.Mode.DISABLED) {
             return openings;

@@ -4,8 +4,11 @@ import io.gantry.common.config.Settings;
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.local.HostFiles;
+import io.gantry.launcher.local.Leftovers;
 import io.gantry.launcher.local.Member.Kind;
+import io.gantry.launcher.local.NodeSettings;
 import io.gantry.launcher.text.Failure;
+import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.network.BalancerFronts;
 import java.io.IOException;
 import java.net.URI;
@@ -84,8 +87,14 @@ record WorkerSetup(HostFiles files, HostService service, HttpClient http) {
         }
     }
 
+    /** With "auto", a new engine would take over from processes that nothing then stops. */
     boolean mayUseEngine() {
-        return !"process".equals(settings().raw("ENGINE"));
+        WorkerConfig config = NodeSettings.readWorker(files.config(Kind.WORKER));
+        return switch (config.engine()) {
+            case DOCKER -> true;
+            case PROCESS -> false;
+            case AUTO -> Leftovers.of(config).runningProcesses() == 0;
+        };
     }
 
     private Settings settings() {

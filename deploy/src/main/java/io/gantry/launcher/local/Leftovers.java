@@ -90,13 +90,17 @@ public final class Leftovers {
 
     /** The number of containers and processes that run; "engine: auto" can have used both. */
     public int running() {
-        int processes = writing(1).size();
+        int processes = runningProcesses();
         if (engineKind != EngineKind.DOCKER) {
             return processes;
         }
         try (ContainerEngine engine = ContainerEngine.open()) {
             return processes + (engine == null ? 0 : runningIn(engine).size());
         }
+    }
+
+    public int runningProcesses() {
+        return writing(1).size();
     }
 
     List<String> runningIn(ContainerEngine engine) {

@@ -33,14 +33,13 @@ class FirewallTest {
                                             "/nonexistent",
                                             "GANTRY_AWSVPC",
                                             "auto",
-                                            "GANTRY_ENDPOINTS",
-                                            "http://10.0.0.1:8700",
                                             "GANTRY_TUNNEL_ADDRESS",
                                             "10.0.0.2",
                                             "GANTRY_BALANCER_RANGE",
                                             "10.0.0.224/28")
                                     ::get),
-                    List.of("10.0.0.0/24"));
+                    List.of("10.0.0.0/24"),
+                    8700);
 
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
     private final Progress progress =
