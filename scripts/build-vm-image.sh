@@ -15,8 +15,8 @@ ssh-keygen -q -t ed25519 -N '' -C vm -f "$target/key"
 mmdebstrap --variant=apt --skip=cleanup/apt/lists --include="${packages[*]}" \
     --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
     trixie "$root" http://deb.debian.org/debian
-sed -n 's/^Depends: //p' "$control" | tr -d , |
-    xargs chroot "$root" apt-get -q -y install --no-install-recommends --download-only
+# Unlike "install", "satisfy" chooses among alternatives as it will for the package.
+chroot "$root" apt-get -q -y satisfy --no-install-recommends --download-only "$(sed -n 's/^Depends: //p' "$control")"
 
 install -D -m 600 -- "$target/key.pub" "$root/root/.ssh/authorized_keys"
 echo '/dev/vda / ext4 defaults 0 1' >"$root/etc/fstab"
