@@ -9,8 +9,16 @@
         <version>0.3.0</version>
     </parent>
 
-    <artifactId>control-plane</artifactId>
+    <artifactId>control-plane-parent</artifactId>
+    <packaging>pom</packaging>
     <name>Gantry control plane</name>
+
+    <modules>
+        <module>platform</module>
+        <module>services</module>
+        <module>ecs</module>
+        <module>node</module>
+    </modules>
 
     <dependencies>
         <dependency>
@@ -151,24 +159,6 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
-
-    <build>
-        <resources>
-            <resource>
-                <directory>src/main/resources</directory>
-                <excludes>
-                    <exclude>**/release.properties</exclude>
-                </excludes>
-            </resource>
-            <resource>
-                <directory>src/main/resources</directory>
-                <includes>
-                    <include>**/release.properties</include>
-                </includes>
-                <filtering>true</filtering>
-            </resource>
-        </resources>
-    </build>
 
     <profiles>
         <profile>

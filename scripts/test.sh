@@ -54,7 +54,7 @@ prepare_suite() {
 lint_scripts() {
     require_commands shellcheck:shellcheck
     command -v shellcheck >/dev/null || return 0
-    find scripts .ci ./*/src deploy/images deploy/package \( -name '*.sh' -o -path '*/debian/p*' \) -print |
+    find scripts .ci ./*/src control-plane/*/src deploy/images deploy/package \( -name '*.sh' -o -path '*/debian/p*' \) -print |
         sed 's,^\./,,' | grep -vxFf scripts/unchecked-scripts.txt | xargs shellcheck -x
 }
 
@@ -75,7 +75,7 @@ check_console() {
 # Lists the skipped tests that are not expected to be skipped. In CI they fail the run.
 check_skips() {
     local unexpected
-    unexpected=$(find ./*/target -path '*-reports/TEST-*.xml' -exec grep -h -B1 '<skipped' {} + |
+    unexpected=$(find ./*/target control-plane/*/target -path '*-reports/TEST-*.xml' -exec grep -h -B1 '<skipped' {} + |
         sed -n 's/.*<testcase name="\([^"([]*\)[^"]*" classname="[^"]*\.\([^".]*\)".*/\2#\1/p' |
         sort -u | grep -vxFf scripts/expected-skips.txt || true)
     if [ -n "$unexpected" ]; then
@@ -87,7 +87,7 @@ check_skips() {
 # Builds and runs the tests that the options select, and checks that none was skipped.
 verify() {
     local status=0
-    rm -rf -- ./*/target/surefire-reports ./*/target/failsafe-reports
+    rm -rf -- {.,control-plane}/*/target/{surefire,failsafe}-reports
     env -u GANTRY_HOME AWS_EC2_METADATA_DISABLED=true \
         mvn -B -T2 -Dspotless.check.skip verify "$@" "${maven_options[@]}" || status=$?
     check_skips || status=1

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("default")
 class LicencesIT {
     private static final String OWN =
-            "(gantry|common|control-plane|worker|simulator|bench|console)(-worker|-[0-9.]+)?\\.jar";
+            "(gantry|common|control-plane(-[a-z]+)?|worker|simulator|bench|console)(-worker|-[0-9.]+)?\\.jar";
 
     @Test
     void theLibrariesOfTheConsoleAreListed() {

@@ -42,7 +42,7 @@ final class SuitesTest {
                 TOOLS_BY_SUITE.put(words.getFirst(), words.subList(1, words.size()));
             }
         }
-        for (String module : groups("<module>(.*)</module>", "pom.xml")) {
+        for (String module : modules(".")) {
             Path sources = ROOT.resolve(module).resolve("src/test/java");
             if (Files.isDirectory(sources)) {
                 try (Stream<Path> files = Files.walk(sources)) {
@@ -53,6 +53,14 @@ final class SuitesTest {
             }
         }
         TEST_SOURCES.keySet().removeIf(file -> file.endsWith("SuitesTest.java"));
+    }
+
+    private static List<String> modules(String parent) throws IOException {
+        var modules = new ArrayList<>(List.of(parent));
+        for (String module : groups("<module>(.*)</module>", parent + "/pom.xml")) {
+            modules.addAll(modules(parent + '/' + module));
+        }
+        return modules;
     }
 
     private static List<String> groups(String pattern, String file) throws IOException {
