@@ -136,7 +136,7 @@ public sealed interface Shape {
             return known;
         }
 
-        SdkPojo newBuilder() {
+        public SdkPojo newBuilder() {
             try {
                 return (SdkPojo) builder.invokeExact();
             } catch (Throwable generatedCodeOnlyAllocates) {

@@ -3,7 +3,7 @@ package io.gantry.control;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.ControllerRunner;
 import io.gantry.control.kernel.leader.DeadlineClock;
 import io.gantry.control.kernel.leader.Founding;

@@ -18,7 +18,7 @@ import io.gantry.control.admin.Why;
 import io.gantry.control.admin.backup.BackupScheduler;
 import io.gantry.control.admin.backup.BackupWriter;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.events.EventLog;
 import io.gantry.control.kernel.log.CommandLog;

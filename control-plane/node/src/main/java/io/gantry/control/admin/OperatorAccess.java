@@ -4,7 +4,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.Permissions.Scope;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.services.ecs.core.state.ClusterState;

@@ -4,7 +4,7 @@ import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.Headroom.Kind;
 import io.gantry.control.aws.Headroom.Unit;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.content.ContentLimits;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;

@@ -7,7 +7,6 @@ import io.gantry.common.wire.Authorization;
 import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
-import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.aws.auth.PrincipalSource;

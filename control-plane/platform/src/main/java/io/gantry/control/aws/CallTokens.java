@@ -24,7 +24,7 @@ public final class CallTokens {
      * The same without a fingerprint of the parameters. Tokens are stored, and a stored hash of a
      * secret value could be used to guess it.
      */
-    static @Nullable Token ofSensitive(String operation, Caller caller) {
+    public static @Nullable Token ofSensitive(String operation, Caller caller) {
         return of(operation, caller, UnaryOperator.identity());
     }
 

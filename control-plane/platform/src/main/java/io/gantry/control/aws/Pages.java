@@ -26,7 +26,11 @@ public final class Pages {
      *
      * @param nextToken null on the last page
      */
-    public record Page<T>(List<T> rows, @Nullable String nextToken) {}
+    public record Page<T>(List<T> rows, @Nullable String nextToken) {
+        public <R> List<R> map(Function<T, R> describe) {
+            return rows.stream().map(describe).toList();
+        }
+    }
 
     private Pages(
             Function<String, ? extends RuntimeException> invalid,

@@ -1,11 +1,8 @@
 package io.gantry.control.aws;
 
 import io.gantry.common.check.Check;
-import io.gantry.common.model.Arn;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
-import io.gantry.control.kernel.state.AccountRegion;
-import io.gantry.control.kernel.state.State;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,26 +14,6 @@ import software.amazon.awssdk.core.SdkPojo;
  * Declares which permissions each operation of a service needs. An undeclared operation is denied.
  */
 public final class Permissions {
-    /**
-     * What a declaration may use. The request is not validated yet, so any member can be null.
-     *
-     * @param root of the installation, for global resources such as roles
-     * @param state of the caller's account and region
-     * @param action the operation's own action, such as {@code ecs:RunTask}
-     * @param accessKey the id of the caller's key
-     */
-    public record Scope(
-            State root, State state, AccountRegion region, String action, String accessKey) {
-        /** The operation's own action on a resource. */
-        public Permission on(String resource) {
-            return Permission.of(action, resource);
-        }
-
-        /** The ARN of a resource in the caller's account and region. */
-        public String arn(String service, String resource) {
-            return new Arn(service, region.region(), region.account(), resource).toString();
-        }
-    }
 
     private static final BiFunction<Scope, SdkPojo, List<Permission>> BY_HANDLER =
             (_, _) -> List.of();

@@ -54,6 +54,12 @@ public final class RequestContext {
         return state;
     }
 
+    /** Where names resolve in the {@linkplain #state current state}. */
+    public Scope scope() {
+        State own = state();
+        return new Scope(node.replica().state(), own, region, "", caller.identity().accessKey());
+    }
+
     /** Commits the request's one command; throws the error of a rejection. */
     public Reply commit(Command command) {
         return accepted(log.commit(command));

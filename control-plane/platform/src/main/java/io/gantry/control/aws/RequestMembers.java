@@ -2,10 +2,12 @@ package io.gantry.control.aws;
 
 import io.gantry.control.aws.policy.Permission;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,13 +35,43 @@ public final class RequestMembers {
         return null;
     }
 
-    /** The strings in members that hold one string or a list of them. */
-    public static List<String> texts(SdkPojo request, String... members) {
+    /**
+     * The values at a path such as {@code Targets.Arn}, with the elements in place of each list.
+     */
+    public static List<Object> values(SdkPojo request, String path) {
+        int dot = path.indexOf('.');
+        Object value = valueOf(request, dot < 0 ? path : path.substring(0, dot));
+        var values = new ArrayList<Object>();
+        for (Object each : value instanceof List<?> list ? list : Collections.singleton(value)) {
+            if (dot < 0 && each != null) {
+                values.add(each);
+            } else if (each instanceof SdkPojo nested) {
+                values.addAll(values(nested, path.substring(dot + 1)));
+            }
+        }
+        return values;
+    }
+
+    /** Whether a value asks for nothing, such as false or a structure of such values. */
+    public static boolean isEmpty(@Nullable Object value) {
+        return switch (value) {
+            case null -> true;
+            case Boolean choice -> !choice;
+            case String text -> text.isEmpty();
+            case Collection<?> elements -> elements.isEmpty();
+            case Map<?, ?> entries -> entries.isEmpty();
+            case SdkPojo pojo ->
+                    pojo.sdkFields().stream()
+                            .allMatch(field -> isEmpty(field.getValueOrDefault(pojo)));
+            default -> false;
+        };
+    }
+
+    /** The strings at these paths. */
+    public static List<String> texts(SdkPojo request, String... paths) {
         var texts = new ArrayList<String>();
-        for (String member : members) {
-            Object value = valueOf(request, member);
-            for (Object each :
-                    value instanceof List<?> list ? list : Collections.singleton(value)) {
+        for (String path : paths) {
+            for (Object each : values(request, path)) {
                 if (each instanceof String text) {
                     texts.add(text);
                 }
@@ -60,14 +92,35 @@ public final class RequestMembers {
                 : List.of();
     }
 
-    /** The tags in the member {@code tags}, which is a map or a list of keys and values. */
+    /** The tags in the member {@code Tags}. */
     public static Map<String, String> tags(SdkPojo request) {
+        return tags(request, "Tags");
+    }
+
+    public static Map<String, String> tags(SdkPojo request, String path) {
         var tags = new TreeMap<String, String>();
-        if (valueOf(request, "tags") instanceof Map<?, ?> map) {
-            map.forEach((key, value) -> tags.put(String.valueOf(key), String.valueOf(value)));
-        }
-        structures(request, "tags").forEach(tag -> tags.put(text(tag, "key"), text(tag, "value")));
+        tagEntries(request, path).forEach(tag -> tags.put(tag.getKey(), tag.getValue()));
         return tags;
+    }
+
+    /** The tags at a path, which holds a map or a list of keys and values. Null becomes empty. */
+    public static List<Map.Entry<String, String>> tagEntries(SdkPojo request, String path) {
+        var tags = new ArrayList<Map.Entry<String, String>>();
+        for (Object each : values(request, path)) {
+            if (each instanceof Map<?, ?> map) {
+                map.forEach(
+                        (key, value) ->
+                                tags.add(Map.entry(key.toString(), Objects.toString(value, ""))));
+            } else if (each instanceof SdkPojo tag) {
+                tags.add(Map.entry(text(tag, "Key"), text(tag, "Value")));
+            }
+        }
+        return tags;
+    }
+
+    /** The keys that a request lists for removal. */
+    public static List<String> tagKeys(SdkPojo request) {
+        return texts(request, "TagKeys", "TagKeyList", "RemoveTagKeys", "Tags");
     }
 
     /** Adds the tags that a request sets or removes to a permission. */

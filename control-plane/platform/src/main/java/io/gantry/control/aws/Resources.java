@@ -82,6 +82,12 @@ public final class Resources<M> {
         return stored(context.log().commit(type.deletion(id)));
     }
 
+    /** The same for a resource that must be looked up, which a retry could not do any more. */
+    public Resource<M> delete(Supplier<String> id) {
+        Reply earlier = context.earlierReply();
+        return earlier != null ? stored(earlier) : delete(id.get());
+    }
+
     @SuppressWarnings("unchecked") // The command was about a resource of this type.
     private Resource<M> stored(Reply reply) {
         return (Resource<M>) ((ResourceCommands.Stored) RequestContext.accepted(reply)).resource();

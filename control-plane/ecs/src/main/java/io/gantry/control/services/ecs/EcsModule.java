@@ -9,7 +9,7 @@ import io.gantry.control.aws.LogAccess;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.RegionLoop;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.log.Replica;

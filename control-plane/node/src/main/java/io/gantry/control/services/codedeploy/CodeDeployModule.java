@@ -3,7 +3,7 @@ package io.gantry.control.services.codedeploy;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.codedeploy.api.DeployApi;
 import io.gantry.control.services.codedeploy.api.DeployPermissions;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gantry.common.wire.Api;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.blob.ContentSweeper;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.kernel.blob.MemoryBlobStore;

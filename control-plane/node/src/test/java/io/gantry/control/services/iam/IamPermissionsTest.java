@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
-import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.AccountRegion;
 import java.util.List;
@@ -45,7 +45,7 @@ final class IamPermissionsTest {
         return new IamModule(node.context)
                 .permissions()
                 .of(
-                        new Permissions.Scope(
+                        new Scope(
                                 node.log.state(),
                                 node.log.state().in(region),
                                 region,

@@ -1,7 +1,7 @@
 package io.gantry.control.aws.blob;
 
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.aws.core.ContentState;
 import io.gantry.control.kernel.state.State;

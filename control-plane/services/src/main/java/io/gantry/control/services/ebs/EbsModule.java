@@ -3,7 +3,7 @@ package io.gantry.control.services.ebs;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RegionLoop;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.ebs.controller.SnapshotStep;
 import io.gantry.control.services.ebs.core.VolumeHosts;

@@ -4,7 +4,7 @@ import io.gantry.common.wire.Api;
 import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.elb.api.ElbOperations;
 import io.gantry.control.services.elb.api.ElbPermissions;

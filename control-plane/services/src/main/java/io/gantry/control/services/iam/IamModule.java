@@ -3,7 +3,7 @@ package io.gantry.control.services.iam;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.services.iam.api.IamOperations;
 import io.gantry.control.services.iam.api.IamPermissions;
 import java.util.List;

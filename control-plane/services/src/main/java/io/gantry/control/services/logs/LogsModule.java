@@ -7,7 +7,7 @@ import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.logs.api.EventIngestion;
 import io.gantry.control.services.logs.api.EventQueries;

@@ -6,7 +6,7 @@ import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.services.route53.api.HostedZones;
 import io.gantry.control.services.route53.api.RecordSets;
 import io.gantry.control.services.route53.api.Route53Permissions;

@@ -4,7 +4,7 @@ import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.services.secretsmanager.api.RandomPasswords;
 import io.gantry.control.services.secretsmanager.api.SecretLifecycle;
 import io.gantry.control.services.secretsmanager.api.SecretPermissions;

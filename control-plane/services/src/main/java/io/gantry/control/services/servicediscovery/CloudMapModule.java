@@ -3,7 +3,7 @@ package io.gantry.control.services.servicediscovery;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.services.servicediscovery.api.CloudMapApi;
 import io.gantry.control.services.servicediscovery.api.CloudMapPermissions;
 import java.util.List;

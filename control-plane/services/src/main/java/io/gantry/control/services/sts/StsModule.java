@@ -4,7 +4,7 @@ import io.gantry.common.wire.Api;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.services.sts.api.RoleSessions;
 import io.gantry.control.services.sts.api.StsApi;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;

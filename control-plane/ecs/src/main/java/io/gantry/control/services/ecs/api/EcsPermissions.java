@@ -4,8 +4,8 @@ import static io.gantry.control.aws.RequestMembers.text;
 import static io.gantry.control.aws.RequestMembers.texts;
 
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.services.ecs.api.instance.AgentModel;
 import io.gantry.control.services.ecs.auth.TaskPrincipals;

@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.api;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.Refs;
@@ -29,11 +29,11 @@ import software.amazon.awssdk.services.ecs.model.EcsException;
  * handlers do that.
  */
 final class EcsResources {
-    private final Permissions.Scope scope;
+    private final Scope scope;
     private final ClusterState state;
     private final EcsArns arns;
 
-    EcsResources(Permissions.Scope scope) {
+    EcsResources(Scope scope) {
         this.scope = scope;
         this.state = ClusterState.of(scope.state());
         this.arns = EcsArns.of(state);

@@ -2,8 +2,8 @@ package io.gantry.control.services.ecs.api;
 
 import static io.gantry.control.aws.RequestMembers.text;
 
-import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ebs.core.EbsState;

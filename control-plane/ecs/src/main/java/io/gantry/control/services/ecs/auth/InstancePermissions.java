@@ -1,7 +1,7 @@
 package io.gantry.control.services.ecs.auth;
 
 import io.gantry.common.model.WorkerId;
-import io.gantry.control.aws.Permissions.Scope;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;

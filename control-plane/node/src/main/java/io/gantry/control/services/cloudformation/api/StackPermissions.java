@@ -2,6 +2,7 @@ package io.gantry.control.services.cloudformation.api;
 
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.services.cloudformation.core.ChangeSetRow;
 import io.gantry.control.services.cloudformation.core.StackRow;
@@ -74,7 +75,7 @@ public final class StackPermissions {
         return all;
     }
 
-    private static List<Permission> needs(Permissions.Scope scope, SdkPojo request) {
+    private static List<Permission> needs(Scope scope, SdkPojo request) {
         Permission own = RequestMembers.withTagsOf(request, onStack(scope, request));
         String changeSet = RequestMembers.text(request, "ChangeSetName");
         own = changeSet.isEmpty() ? own : own.with("cloudformation:ChangeSetName", changeSet);
@@ -88,7 +89,7 @@ public final class StackPermissions {
     }
 
     /** The ARN of a change set decides the stack, whatever StackName says. */
-    private static Permission onStack(Permissions.Scope scope, SdkPojo request) {
+    private static Permission onStack(Scope scope, SdkPojo request) {
         String name = RequestMembers.text(request, "StackName");
         String changeSetName = RequestMembers.text(request, "ChangeSetName");
         ChangeSetRow changeSet =

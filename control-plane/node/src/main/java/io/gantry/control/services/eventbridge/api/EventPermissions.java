@@ -4,8 +4,8 @@ import static io.gantry.control.services.eventbridge.core.EventBridgeState.BUSES
 import static io.gantry.control.services.eventbridge.core.EventBridgeState.RULES;
 
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;

@@ -3,8 +3,8 @@ package io.gantry.control.services.scheduler.api;
 import static io.gantry.control.services.scheduler.core.SchedulerState.GROUPS;
 
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;

@@ -4,6 +4,7 @@ import static io.gantry.control.services.autoscaling.core.AutoScalingState.GROUP
 
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
@@ -104,7 +105,7 @@ public final class GroupPermissions {
                                         .orElse("*")));
     }
 
-    private static Permission group(Permissions.Scope scope, @Nullable String name) {
+    private static Permission group(Scope scope, @Nullable String name) {
         Resource<StoredGroup> row = name == null ? null : GROUPS.find(scope.state(), name);
         return row == null
                 ? scope.on(
@@ -115,7 +116,7 @@ public final class GroupPermissions {
 
     /** As in AWS, the caller must be allowed to launch from each template that it names. */
     private static Stream<Permission> launches(
-            Permissions.Scope scope,
+            Scope scope,
             @Nullable LaunchTemplateSpecification single,
             @Nullable MixedInstancesPolicy mixed) {
         var named = new ArrayList<>(Stream.ofNullable(single).toList());

@@ -6,6 +6,7 @@ import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.cloudwatch.core.Dashboard;
@@ -55,7 +56,7 @@ public final class DashboardApi {
                 .all(DeleteDashboardsRequest.class, DashboardApi::named);
     }
 
-    private static List<Permission> named(Permissions.Scope scope, SdkPojo request) {
+    private static List<Permission> named(Scope scope, SdkPojo request) {
         List<String> names = RequestMembers.texts(request, "dashboardName", "dashboardNames");
         return (names.isEmpty() ? List.of("*") : names)
                 .stream()

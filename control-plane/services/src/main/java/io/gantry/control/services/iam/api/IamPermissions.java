@@ -1,7 +1,7 @@
 package io.gantry.control.services.iam.api;
 
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.Permissions.Scope;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.resource.Resource;

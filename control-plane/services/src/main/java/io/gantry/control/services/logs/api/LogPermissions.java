@@ -3,8 +3,8 @@ package io.gantry.control.services.logs.api;
 import static io.gantry.control.aws.RequestMembers.text;
 
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.services.logs.core.Deliveries;
 import io.gantry.control.services.logs.core.LogsState;

@@ -1,8 +1,8 @@
 package io.gantry.control.services.secretsmanager.api;
 
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.kernel.resource.Resource;

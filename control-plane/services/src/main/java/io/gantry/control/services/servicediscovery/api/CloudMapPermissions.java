@@ -7,8 +7,8 @@ import static io.gantry.control.services.servicediscovery.core.CloudMapState.SER
 
 import io.gantry.common.check.Check;
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.Permissions.Scope;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;

@@ -2,6 +2,7 @@ package io.gantry.control.services.sns.api;
 
 import io.gantry.common.model.Arn;
 import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.sns.core.SnsState;
@@ -82,7 +83,7 @@ public final class SnsPermissions {
     }
 
     /** Names the topic that the handler will use, which is in the caller's account. */
-    private static Permission on(Permissions.Scope scope, @Nullable String text) {
+    private static Permission on(Scope scope, @Nullable String text) {
         Arn arn = text == null ? null : Arn.parse(text);
         String name = arn == null ? "*" : arn.resource().split(":", -1)[0];
         Resource<TopicRow> topic = SnsState.TOPICS.find(scope.state(), name);
@@ -94,7 +95,7 @@ public final class SnsPermissions {
      * A function has no resource policy and confirms nothing, so the caller must be allowed to
      * invoke it.
      */
-    private static List<Permission> subscribe(Permissions.Scope scope, SubscribeRequest request) {
+    private static List<Permission> subscribe(Scope scope, SubscribeRequest request) {
         Permission own =
                 on(scope, request.topicArn())
                         .with("sns:Protocol", request.protocol())

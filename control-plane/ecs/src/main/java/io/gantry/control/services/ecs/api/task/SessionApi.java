@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.api.task;
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.Permissions;
-import io.gantry.control.aws.ServiceModule;
+import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.task.CommandSessions.Ticket;
 import java.util.List;

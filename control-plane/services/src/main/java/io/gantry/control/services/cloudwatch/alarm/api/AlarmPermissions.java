@@ -1,6 +1,7 @@
 package io.gantry.control.services.cloudwatch.alarm.api;
 
 import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.cloudwatch.alarm.core.AlarmRow;
@@ -87,25 +88,22 @@ public final class AlarmPermissions {
     }
 
     private static Permission put(
-            Permissions.Scope scope,
-            @Nullable String name,
-            List<Tag> tags,
-            List<List<String>> actions) {
+            Scope scope, @Nullable String name, List<Tag> tags, List<List<String>> actions) {
         List<String> all = actions.stream().flatMap(List::stream).filter(Objects::nonNull).toList();
         return on(scope, name)
                 .withRequestTags(AlarmTags.toMap(tags))
                 .with(all.isEmpty() ? Map.of() : Map.of("cloudwatch:AlarmActions", all));
     }
 
-    private static Permission onArn(Permissions.Scope scope, @Nullable String arn) {
+    private static Permission onArn(Scope scope, @Nullable String arn) {
         return on(scope, arn == null ? null : AlarmRule.nameOf(arn));
     }
 
-    private static List<Permission> each(Permissions.Scope scope, List<String> names) {
+    private static List<Permission> each(Scope scope, List<String> names) {
         return names.stream().map(name -> on(scope, name)).toList();
     }
 
-    private static Permission on(Permissions.Scope scope, @Nullable String name) {
+    private static Permission on(Scope scope, @Nullable String name) {
         Resource<AlarmRow> row = name == null ? null : Alarms.TYPE.find(scope.state(), name);
         return scope.on(scope.arn("cloudwatch", "alarm:" + Objects.requireNonNullElse(name, "*")))
                 .withResourceTags(row == null ? Map.of() : row.tags());

@@ -1,6 +1,9 @@
-package io.gantry.control.aws;
+package io.gantry.control.aws.api;
 
 import io.gantry.common.wire.Api;
+import io.gantry.control.aws.Headroom;
+import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.TransferEndpoint;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.state.State;
@@ -10,11 +13,28 @@ import java.util.stream.Stream;
 /** What one AWS service runs on a node. Its state is declared separately, in the schema. */
 public interface ServiceModule {
     /** The operations. APIs of different modules with the same signing name are merged. */
-    List<Api> apis();
+    default List<ServiceApi> services() {
+        return List.of();
+    }
+
+    default List<Api> apis() {
+        return services().stream().map(ServiceApi::protocol).toList();
+    }
 
     /** The permissions that each of the operations needs. */
     default Permissions permissions() {
-        return new Permissions();
+        var all = new Permissions();
+        for (ServiceApi service : services()) {
+            for (Operation<?> each : service.operations()) {
+                if (each.isAuthorizedByHandler()) {
+                    all.authorizedByHandler(each.type());
+                } else {
+                    all.all(each.type(), each::permissionsOf)
+                            .withResourcePolicy(each.type(), each::resourcePolicyOf);
+                }
+            }
+        }
+        return all;
     }
 
     /** The controllers of the home account and region. */

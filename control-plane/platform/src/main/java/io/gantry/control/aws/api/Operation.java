@@ -1,0 +1,258 @@
+package io.gantry.control.aws.api;
+
+import io.gantry.common.wire.Caller;
+import io.gantry.control.aws.CallTokens;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.aws.policy.PolicyDocument;
+import io.gantry.control.kernel.state.Token;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
+
+/**
+ * Declares one operation. By default it needs the action of its own name on {@code *}, and acts on
+ * all members. Members are named by paths such as {@code Target.Input}. Permissions are derived
+ * before a request is validated, so there any member can be null.
+ */
+public final class Operation<Q extends SdkPojo> {
+    /** What an operation is to IAM and the audit log. */
+    public enum Level {
+        /** Allowed by {@code ReadOnlyAccess}, and not audited. */
+        READ,
+        /** A read that AWS leaves out of {@code ReadOnlyAccess}, such as that of a secret. */
+        RESTRICTED_READ,
+        WRITE,
+        /** A write of log events or metrics, which is not audited. */
+        DATA_WRITE,
+        /** A report of an agent, which is audited only if it fails. */
+        REPORT
+    }
+
+    private final ServiceApi service;
+    private final Class<Q> type;
+    private final String name;
+    private final RequiredPermissions<Q> permissions = new RequiredPermissions<>();
+    private final MemberRules members = new MemberRules();
+    private final List<Consumer<Q>> validators = new ArrayList<>();
+    private String action;
+    private Level level;
+    private boolean hashed = true;
+    private boolean authorizedByHandler;
+
+    Operation(ServiceApi service, Class<Q> type, Level level) {
+        String request = type.getSimpleName();
+        this.service = service;
+        this.type = type;
+        this.level = level;
+        this.name = request.substring(0, request.length() - "Request".length());
+        this.action = service.actionPrefix() + ':' + name;
+    }
+
+    /** Sets an action that is not named after the operation, such as {@code s3:ListBucket}. */
+    public Operation<Q> action(String other) {
+        action = other;
+        return this;
+    }
+
+    public String action() {
+        return action;
+    }
+
+    /** Sets a level that does not follow from its use of the log. */
+    public Operation<Q> level(Level other) {
+        level = other;
+        return this;
+    }
+
+    public Level level() {
+        return level;
+    }
+
+    /**
+     * Needs its action on each resource that the request names, or on all of the first type if it
+     * names none.
+     *
+     * @param paths none for the members that the resource declares
+     */
+    public Operation<Q> on(ApiResource<?> resource, String... paths) {
+        return on(
+                resource,
+                (_, request) ->
+                        paths.length == 0
+                                ? resource.namesIn(request)
+                                : RequestMembers.texts(request, paths));
+    }
+
+    /** The same with a function that returns the names or ARNs. */
+    public Operation<Q> on(ApiResource<?> resource, BiFunction<Scope, Q, List<String>> names) {
+        permissions.on(resource, names);
+        return this;
+    }
+
+    /**
+     * Needs its action on the new resource, whose name is {@code *} unless the request gives it.
+     * The member {@code Tags} is validated, and needs the tag action.
+     */
+    public Operation<Q> creates(ApiResource<?> resource) {
+        return creates(
+                resource, request -> resource.namesIn(request).stream().findFirst().orElse("*"));
+    }
+
+    /** The same with a function that returns the name. */
+    public Operation<Q> creates(ApiResource<?> resource, Function<Q, String> name) {
+        permissions.creates(resource, name, true);
+        return this;
+    }
+
+    /** As {@link #creates}, where AWS needs the operation's own action only {@link #on} others. */
+    public Operation<Q> createsChild(ApiResource<?> resource, Function<Q, String> name) {
+        permissions.creates(resource, name, false);
+        return this;
+    }
+
+    /** Names the member with the request's tags, if it is not {@code Tags}. */
+    public Operation<Q> tagsIn(String path) {
+        permissions.tagsPath = path;
+        return this;
+    }
+
+    /** Adds a condition key. The function returns one value, a list, or null for none. */
+    public Operation<Q> condition(String key, Function<Q, @Nullable Object> value) {
+        permissions.conditions.put(key, value);
+        return this;
+    }
+
+    /** Also needs {@code iam:PassRole} for each role that the request names. */
+    public Operation<Q> passesRoles(String toService) {
+        return alsoNeeds(
+                (_, request) ->
+                        RequestMembers.roles(request).stream()
+                                .map(
+                                        role ->
+                                                Permission.of("iam:PassRole", role)
+                                                        .with("iam:PassedToService", toService))
+                                .toList());
+    }
+
+    /** Needs further actions. */
+    public Operation<Q> alsoNeeds(BiFunction<Scope, Q, List<Permission>> others) {
+        permissions.others.add(others);
+        return this;
+    }
+
+    /** For an irregular operation: a function derives the permissions for its own action. */
+    public Operation<Q> permissions(BiFunction<Scope, Q, List<Permission>> own) {
+        permissions.own.add(own);
+        return this;
+    }
+
+    /** Needs no permission, or its handler calls the authorizer. */
+    public Operation<Q> authorizedByHandler() {
+        authorizedByHandler = true;
+        return this;
+    }
+
+    /**
+     * Holds secrets or bulk data, so its call token has no hash of the request. That changes the
+     * token: a retry during an upgrade can take effect twice if this is added to a released write.
+     *
+     * @param hidden members that the audit log hides, besides those that the model marks
+     */
+    public Operation<Q> sensitive(String... hidden) {
+        return sensitive(type, hidden);
+    }
+
+    /** The same for members of a structure within the request. */
+    public Operation<Q> sensitive(Class<? extends SdkPojo> structure, String... hidden) {
+        hashed = false;
+        service.redacts(structure, hidden);
+        return this;
+    }
+
+    /** Rejects members that would promise what does not happen, unless they are empty or false. */
+    public Operation<Q> rejects(String... paths) {
+        members.add(MemberRules.REJECTED, paths);
+        return this;
+    }
+
+    /** Rejects all other top-level members that have no rule. */
+    public Operation<Q> acceptsOnly(String... names) {
+        members.acceptOnly(names);
+        return this;
+    }
+
+    /** Lists members that have no meaning on one's own machines. */
+    public Operation<Q> withoutEffect(String... paths) {
+        members.add(MemberRules.WITHOUT_EFFECT, paths);
+        return this;
+    }
+
+    /** Lists a member of which the handler rejects some values, with the accepted ones in words. */
+    public Operation<Q> restricts(String path, String acceptedValues) {
+        members.add(MemberRules.ONLY + acceptedValues, path);
+        return this;
+    }
+
+    /** Runs a further check before the handler. */
+    public Operation<Q> validates(Consumer<Q> validator) {
+        validators.add(validator);
+        return this;
+    }
+
+    /** Leaves the constraints of the model to the handler. */
+    public Operation<Q> unvalidated() {
+        service.protocol().unvalidated(type);
+        return this;
+    }
+
+    public Class<Q> type() {
+        return type;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public MemberRules members() {
+        return members;
+    }
+
+    /** The types of resource that it is declared on, or creates. */
+    public List<ApiResource<?>> resources() {
+        return permissions.resources();
+    }
+
+    public boolean isAuthorizedByHandler() {
+        return authorizedByHandler;
+    }
+
+    /** What a request needs; never empty. */
+    public List<Permission> permissionsOf(Scope scope, SdkPojo request) {
+        return permissions.of(scope.withAction(action), type.cast(request));
+    }
+
+    /** The policy of the request's resource, if it has one. */
+    public @Nullable PolicyDocument resourcePolicyOf(Scope scope, SdkPojo request) {
+        return permissions.resourcePolicy(scope, type.cast(request));
+    }
+
+    void validate(Q request) {
+        members.validate(request, service.unsupported());
+        permissions.validateTags(request);
+        validators.forEach(validator -> validator.accept(request));
+    }
+
+    /** Tokens are stored, so their text must not change. */
+    @Nullable Token callToken(Caller caller, Q request) {
+        String scope = service.protocol().signingName() + ':' + type.getSimpleName();
+        return hashed
+                ? CallTokens.of(scope, caller, request)
+                : CallTokens.ofSensitive(scope, caller);
+    }
+}
