@@ -73,9 +73,14 @@ final class RestProtocol implements Protocol {
     public HttpReply reply(HttpRequest request, Call call, String requestId, SdkPojo output) {
         Map<String, String> headers = RestBinding.headers(output);
         headers.put("x-amzn-RequestId", requestId);
+        int status = Traits.successStatus(output.getClass());
+        String type = isXml() ? "text/xml" : "application/json";
+        if (status == 204) {
+            return new HttpReply(status, type, headers, new byte[0]);
+        }
         var shape = Structure.of(output.getClass());
         if (!isXml()) {
-            return new HttpReply(200, "application/json", headers, Json.TEXT.write(output, shape));
+            return new HttpReply(status, type, headers, Json.TEXT.write(output, shape));
         }
         String root = call.operation() + "Response";
         var xml =
@@ -83,7 +88,7 @@ final class RestProtocol implements Protocol {
                         .open(root, api.xmlNamespace())
                         .members(shape, output)
                         .close(root);
-        return new HttpReply(200, "text/xml", headers, xml.bytes());
+        return new HttpReply(status, type, headers, xml.bytes());
     }
 
     @Override

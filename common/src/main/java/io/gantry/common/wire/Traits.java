@@ -33,6 +33,7 @@ final class Traits {
 
     private final Map<String, Map<String, Constraint>> members = new HashMap<>();
     private final Map<String, ErrorCode> errors = new HashMap<>();
+    private final Map<String, Integer> successStatuses = new HashMap<>();
 
     /** Those of the service that a model class belongs to. */
     static Traits of(Class<?> model) {
@@ -57,6 +58,10 @@ final class Traits {
 
     private void add(String line) {
         List<String> words = List.of(line.split(" ", -1));
+        if (words.getFirst().equals("=")) {
+            successStatuses.put(words.get(1), Integer.valueOf(words.get(2)));
+            return;
+        }
         if (words.getFirst().equals("!")) {
             int status = Integer.parseInt(words.get(3));
             errors.put(words.get(1), new ErrorCode(words.get(2), status, words.get(4)));
@@ -108,6 +113,11 @@ final class Traits {
         boolean suffixed = name.endsWith("Exception") && name.length() > "Exception".length();
         String code = suffixed ? name.substring(0, name.length() - 9) : name;
         return new ErrorCode(code, 400, name);
+    }
+
+    /** The HTTP status with which a REST service sends a response class. */
+    static int successStatus(Class<?> response) {
+        return of(response).successStatuses.getOrDefault(response.getSimpleName(), 200);
     }
 
     /** The HTTP status of the error with a code; 400 unless the model says otherwise. */

@@ -1,6 +1,9 @@
 """Derives <service>.traits from botocore's service model.
 
 usage: derive_traits.py <service> <jar of the SDK's models> <target>
+       derive_traits.py --responses <service> <target>
+
+The second form writes what the contract test expects of each response.
 
 Names in the result are those of the SDK's classes, which respell acronyms. Run it again whenever
 the SDK is upgraded; it fails on anything the SDK does not know.
@@ -22,6 +25,12 @@ HEADER = """\
 # (https://github.com/boto/botocore, Apache-2.0).
 # Class, then its constrained members: name, ! if required, [least,most], ~pattern~, and after @
 # the same for the elements of a list. An exception: ! class, code, status, shape.
+"""
+
+RESPONSES_HEADER = """\
+# Operation, HTTP status, paths of required response members. Others have status 200 and none.
+# Derived by derive_traits.py from the service model in botocore {version}
+# (https://github.com/boto/botocore, Apache-2.0).
 """
 
 BOTOCORE_NAMES = {
@@ -103,6 +112,44 @@ def error(name, shape, known, query):
     return f"! {owner} {code} {status} {name}"
 
 
+def status(operation: dict) -> int:
+    return operation["http"].get("responseCode", 200)
+
+
+def statuses(model: dict, known: dict[str, str]) -> list[str]:
+    lines = [
+        f"= {known[f'{name}Response'.lower()]} {status(operation)}\n"
+        for name, operation in sorted(model["operations"].items())
+        if status(operation) != 200
+    ]
+    return ["# A status other than 200: = response class, status.\n", *lines] if lines else []
+
+
+def required_paths(shapes: dict, name: str, parents: tuple[str, ...] = ()) -> list[str]:
+    shape = shapes[name]
+    if name in parents:
+        return []
+    if shape["type"] == "list":
+        return required_paths(shapes, shape["member"]["shape"], parents)
+    members = {"*": shape["value"]} if shape["type"] == "map" else shape.get("members", {})
+    return shape.get("required", []) + [
+        f"{member}.{path}"
+        for member, reference in members.items()
+        for path in required_paths(shapes, reference["shape"], (*parents, name))
+    ]
+
+
+def responses(service: str, target: str) -> None:
+    model = load(BOTOCORE_NAMES.get(service, service))
+    with open(target, "w") as out:
+        out.write(RESPONSES_HEADER.format(version=importlib.metadata.version("botocore")))
+        for name, operation in sorted(model["operations"].items()):
+            output = operation.get("output")
+            paths = required_paths(model["shapes"], output["shape"]) if output else []
+            if paths or status(operation) != 200:
+                print(name, status(operation), *paths, file=out)
+
+
 def main(service, jar, target):
     model = load(BOTOCORE_NAMES.get(service, service))
     known, shapes, lines = classes(jar, service), model["shapes"], {}
@@ -124,7 +171,12 @@ def main(service, jar, target):
             out.write(line + "\n")
         for line in sorted(filter(None, errors)):
             out.write(line + "\n")
+        if service != "s3":  # S3Protocol has S3's statuses, some of which differ from its model.
+            out.writelines(statuses(model, known))
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    if sys.argv[1] == "--responses":
+        responses(*sys.argv[2:])
+    else:
+        main(*sys.argv[1:])
