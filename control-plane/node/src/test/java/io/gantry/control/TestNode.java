@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -78,6 +79,12 @@ public final class TestNode {
     /** Answers the posts of services to users' addresses. */
     public WebhookClient webhooks =
             (_, _, _, _) -> CompletableFuture.failedFuture(new IOException("no network"));
+
+    /** Receives each call that the dispatcher has answered. */
+    public Consumer<Dispatcher.Answered> observer = _ -> {};
+
+    /** Whether requests need a valid signature. */
+    public boolean verifiesSignatures;
 
     /** A new installation at the latest feature level. */
     public TestNode() {
@@ -156,7 +163,16 @@ public final class TestNode {
                         authentication,
                         Modules.authorization(context, logic.modules()),
                         Modules.apis(logic.modules()),
-                        (_, _, _, _) -> {});
+                        new Dispatcher.Observer() {
+                            @Override
+                            public void answered(
+                                    String service, String operation, String code, long nanos) {}
+
+                            @Override
+                            public void answered(Dispatcher.Answered call) {
+                                observer.accept(call);
+                            }
+                        });
         transfers =
                 Modules.transferEndpoints(
                         logic.modules(),
@@ -177,6 +193,9 @@ public final class TestNode {
     /** Ignores signatures. A key that exists acts as its owner, any other as an account. */
     private Authentication unverified(Callers keys) {
         return request -> {
+            if (verifiesSignatures) {
+                return SigV4.of(keys, time).authenticate(request);
+            }
             Identity claimed = Authentication.none().authenticate(request);
             SigV4.Key key =
                     log.state().realm() == null
@@ -295,12 +314,18 @@ public final class TestNode {
 
     /** The same from an earlier state of this node. */
     public TestNode successor(State state, Duration outage) throws IOException {
+        return successor(decoded(state), context.storage(), MachineProvider.NONE, outage);
+    }
+
+    /** The same without a snapshot, and with any object store and machines. */
+    public TestNode successor(
+            State state, NodeContext.Storage storage, MachineProvider machines, Duration outage) {
         var next =
                 new TestNode(
-                        decoded(state),
-                        context.storage(),
+                        state,
+                        storage,
                         null,
-                        MachineProvider.NONE,
+                        machines,
                         new VirtualTime(time.nowMillis() + outage.toMillis()));
         next.context.keyring().merge(context.keyring().merge(List.of()));
         return next;
