@@ -4,15 +4,17 @@ import static io.gantry.control.services.scheduler.core.SchedulerState.DEFAULT_G
 import static io.gantry.control.services.scheduler.core.SchedulerState.GROUPS;
 import static io.gantry.control.services.scheduler.core.SchedulerState.SCHEDULES;
 
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.Launchers;
 import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.schedule.Schedule;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.services.eventbridge.api.EventRequests;
 import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.eventbridge.invoke.TargetKind;
 import io.gantry.control.services.eventbridge.invoke.TargetValidator;
@@ -33,7 +35,6 @@ import software.amazon.awssdk.services.scheduler.model.ActionAfterCompletion;
 import software.amazon.awssdk.services.scheduler.model.CreateScheduleRequest;
 import software.amazon.awssdk.services.scheduler.model.CreateScheduleResponse;
 import software.amazon.awssdk.services.scheduler.model.DeleteScheduleRequest;
-import software.amazon.awssdk.services.scheduler.model.DeleteScheduleResponse;
 import software.amazon.awssdk.services.scheduler.model.FlexibleTimeWindow;
 import software.amazon.awssdk.services.scheduler.model.FlexibleTimeWindowMode;
 import software.amazon.awssdk.services.scheduler.model.GetScheduleRequest;
@@ -43,6 +44,7 @@ import software.amazon.awssdk.services.scheduler.model.ListSchedulesResponse;
 import software.amazon.awssdk.services.scheduler.model.RetryPolicy;
 import software.amazon.awssdk.services.scheduler.model.ScheduleState;
 import software.amazon.awssdk.services.scheduler.model.ScheduleSummary;
+import software.amazon.awssdk.services.scheduler.model.Target;
 import software.amazon.awssdk.services.scheduler.model.UpdateScheduleRequest;
 import software.amazon.awssdk.services.scheduler.model.UpdateScheduleResponse;
 
@@ -58,28 +60,35 @@ public record ScheduleApi(TargetValidator validator) {
                             TargetKind.EVENT_BUS,
                             TargetKind.OPERATION));
 
-    public void serve(Operations operations) {
-        operations
-                .writes(CreateScheduleRequest.class, this::create)
-                .writes(UpdateScheduleRequest.class, this::update)
-                .writes(
-                        DeleteScheduleRequest.class,
-                        (context, request) -> {
-                            context.resources(SCHEDULES).delete(id(request));
-                            return DeleteScheduleResponse.builder().build();
-                        })
-                .reads(
-                        GetScheduleRequest.class,
-                        (context, request) ->
-                                context.resources(SCHEDULES).get(id(request)).model().spec())
-                .reads(ListSchedulesRequest.class, ScheduleApi::list);
+    private static final ApiResource<ScheduleRow> SCHEDULE =
+            ApiResource.of(SCHEDULES, "scheduler:schedule", "schedule/")
+                    .namedBy(ScheduleApi::id)
+                    .tagsOf(ScheduleGroupApi.GROUP, id -> id.split("/", 2)[0]);
+
+    public void declare(ServiceApi service) {
+        withTarget(service.write(CreateScheduleRequest.class, this::create).creates(SCHEDULE));
+        withTarget(service.write(UpdateScheduleRequest.class, this::update).on(SCHEDULE));
+        service.writeVoid(DeleteScheduleRequest.class, SCHEDULE::delete).on(SCHEDULE);
+        service.read(GetScheduleRequest.class, ScheduleApi::get).on(SCHEDULE);
+        service.read(ListSchedulesRequest.class, ScheduleApi::list);
     }
 
-    static String id(SdkPojo request) {
+    private static void withTarget(Operation<?> operation) {
+        operation
+                .passesRoles("scheduler.amazonaws.com")
+                .sensitive(Target.class, "Input")
+                .rejects("KmsKeyArn");
+    }
+
+    private static SdkPojo get(RequestContext context, GetScheduleRequest request) {
+        return SCHEDULE.get(context, request).model().spec();
+    }
+
+    private static String id(SdkPojo request) {
         return group(request) + '/' + RequestMembers.text(request, "Name");
     }
 
-    static String group(SdkPojo request) {
+    private static String group(SdkPojo request) {
         return RequestMembers.valueOf(request, "GroupName") instanceof String name
                 ? name
                 : DEFAULT_GROUP;
@@ -101,23 +110,22 @@ public record ScheduleApi(TargetValidator validator) {
     /** Replaces all members. A schedule whose timing is unchanged keeps its next occurrence. */
     private SdkPojo update(RequestContext context, UpdateScheduleRequest request) {
         Resource<ScheduleRow> stored =
-                context.resources(SCHEDULES)
-                        .update(
-                                id(request),
-                                row -> {
-                                    ScheduleRow old = row.model();
-                                    GetScheduleResponse spec =
-                                            spec(context, request, old.spec().creationDate());
-                                    return row.withModel(
-                                            timing(spec).equals(timing(old.spec()))
-                                                    ? new ScheduleRow(
-                                                            spec,
-                                                            Launchers.encode(
-                                                                    context.caller().identity()),
-                                                            old.nextMillis(),
-                                                            old.delayMillis())
-                                                    : started(context, spec));
-                                });
+                SCHEDULE.update(
+                        context,
+                        request,
+                        row -> {
+                            ScheduleRow old = row.model();
+                            GetScheduleResponse spec =
+                                    spec(context, request, old.spec().creationDate());
+                            return row.withModel(
+                                    timing(spec).equals(timing(old.spec()))
+                                            ? new ScheduleRow(
+                                                    spec,
+                                                    Launchers.encode(context.caller().identity()),
+                                                    old.nextMillis(),
+                                                    old.delayMillis())
+                                            : started(context, spec));
+                        });
         return UpdateScheduleResponse.builder().scheduleArn(stored.model().spec().arn()).build();
     }
 
@@ -146,7 +154,7 @@ public record ScheduleApi(TargetValidator validator) {
                 given.toBuilder()
                         .name(RequestMembers.text(request, "Name"))
                         .groupName(group(request))
-                        .arn(context.arn("scheduler", "schedule/" + id(request)))
+                        .arn(SCHEDULE.arn(context.region(), id(request)))
                         .state(Objects.requireNonNullElse(given.state(), ScheduleState.ENABLED))
                         .actionAfterCompletion(
                                 Objects.requireNonNullElse(
@@ -179,15 +187,15 @@ public record ScheduleApi(TargetValidator validator) {
     }
 
     private static void validateTiming(GetScheduleResponse spec) {
-        EventRequests.validated(
+        ErrorType.VALIDATION.parsing(
                 "Invalid Schedule Expression " + spec.scheduleExpression() + ". ",
                 () -> Schedule.parse(spec.scheduleExpression(), spec.scheduleExpressionTimezone()));
         FlexibleTimeWindow window = spec.flexibleTimeWindow();
-        EventRequests.require(
+        ErrorType.VALIDATION.unless(
                 (window.mode() == FlexibleTimeWindowMode.FLEXIBLE)
                         == (window.maximumWindowInMinutes() != null),
                 "MaximumWindowInMinutes must be provided if and only if the Mode is FLEXIBLE.");
-        EventRequests.require(
+        ErrorType.VALIDATION.unless(
                 spec.startDate() == null
                         || spec.endDate() == null
                         || spec.startDate().isBefore(spec.endDate()),
@@ -195,60 +203,46 @@ public record ScheduleApi(TargetValidator validator) {
     }
 
     private void validateTarget(RequestContext context, GetScheduleResponse spec) {
-        EventRequests.rejectKmsKey(spec.kmsKeyArn());
-        String input = EventRequests.orEmpty(spec.target().input());
-        EventRequests.require(
+
+        String input = RequestMembers.text(spec, "Target.Input");
+        ErrorType.VALIDATION.unless(
                 input.getBytes(StandardCharsets.UTF_8).length <= MAX_INPUT_BYTES,
                 "The Input may take 256 KiB.");
         TargetKind kind =
-                EventRequests.validated(
+                ErrorType.VALIDATION.parsing(
                         "Invalid Target. ",
                         () ->
                                 validator.validate(
                                         ScheduleTargets.of(spec), context.region(), KINDS));
-        EventRequests.require(
+        ErrorType.VALIDATION.unless(
                 (kind == TargetKind.EVENT_BUS) == (spec.target().eventBridgeParameters() != null),
                 "EventBridgeParameters must be specified for an event bus, and for no other target.");
         if (kind != TargetKind.TOPIC && !input.isEmpty()) {
-            EventRequests.validated(
+            ErrorType.VALIDATION.parsing(
                     "Invalid Input. ",
                     () -> EventJson.parse(input.replace("<aws.scheduler.attempt-number>", "1")));
         }
     }
 
     private static SdkPojo list(RequestContext context, ListSchedulesRequest request) {
-        String group =
-                request.groupName() == null
-                        ? ""
-                        : ScheduleGroupApi.get(context, request.groupName()).id() + '/';
-        String prefix = EventRequests.orEmpty(request.namePrefix());
+        String group = request.groupName();
+        String ids =
+                group == null ? "" : ScheduleGroupApi.GROUP.get(context.scope(), group).id() + '/';
+        String prefix = RequestMembers.text(request, "NamePrefix");
+        ScheduleState state = request.state();
         Stream<Resource<ScheduleRow>> rows =
-                context.resources(SCHEDULES)
-                        .list(group)
-                        .filter(
-                                row ->
-                                        row.model().spec().name().startsWith(prefix)
-                                                && (request.state() == null
-                                                        || request.state()
-                                                                == row.model().spec().state()));
-        var page =
-                EventRequests.page(
-                        rows,
-                        Resource::id,
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of(group, prefix));
+                SCHEDULES
+                        .list(context.state(), ids)
+                        .filter(row -> row.model().spec().name().startsWith(prefix))
+                        .filter(row -> state == null || state == row.model().spec().state());
+        var page = ScheduleGroupApi.PAGING.page(request, rows);
         return ListSchedulesResponse.builder()
-                .schedules(
-                        page.rows().stream()
-                                .map(
-                                        row ->
-                                                ModelCopy.into(
-                                                                ScheduleSummary.builder(),
-                                                                row.model().spec())
-                                                        .build())
-                                .toList())
+                .schedules(page.map(ScheduleApi::summary))
                 .nextToken(page.nextToken())
                 .build();
+    }
+
+    private static ScheduleSummary summary(Resource<ScheduleRow> row) {
+        return ModelCopy.into(ScheduleSummary.builder(), row.model().spec()).build();
     }
 }

@@ -1,25 +1,30 @@
 package io.gantry.control.services.ssm.api;
 
+import static io.gantry.control.services.ssm.api.Parameters.PARAMETER;
 import static io.gantry.control.services.ssm.core.SsmState.PARAMETERS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gantry.common.model.Arn;
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.Paging;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ssm.core.StoredParameter;
 import io.gantry.control.services.ssm.core.StoredParameter.Version;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ssm.model.DescribeParametersRequest;
 import software.amazon.awssdk.services.ssm.model.DescribeParametersResponse;
 import software.amazon.awssdk.services.ssm.model.GetParameterHistoryRequest;
@@ -40,33 +45,34 @@ import software.amazon.awssdk.services.ssm.model.ParametersFilterKey;
 
 /** Serves the operations that read parameters. Each request reads one state. */
 public final class ParameterReads {
+    private static final ErrorType INVALID_TOKEN = new ErrorType("InvalidNextToken");
+    private static final Paging PAGING = new Paging(50, INVALID_TOKEN);
+    private static final Paging PATH_PAGING = new Paging(10, INVALID_TOKEN);
+
     private final RequestContext context;
-    private final State state;
+    private final Scope scope;
     private final boolean decrypt;
 
-    private ParameterReads(RequestContext context, @Nullable Boolean withDecryption) {
+    private ParameterReads(RequestContext context, SdkPojo request) {
         this.context = context;
-        this.state = context.state();
-        this.decrypt = Boolean.TRUE.equals(withDecryption);
+        this.scope = context.scope();
+        this.decrypt = !RequestMembers.isEmpty(RequestMembers.valueOf(request, "WithDecryption"));
     }
 
-    public static void serve(Operations operations) {
-        operations
-                .reads(
-                        GetParameterRequest.class,
-                        (c, r) -> new ParameterReads(c, r.withDecryption()).get(r))
-                .reads(
-                        GetParametersRequest.class,
-                        (c, r) -> new ParameterReads(c, r.withDecryption()).getAll(r))
-                .reads(
-                        GetParametersByPathRequest.class,
-                        (c, r) -> new ParameterReads(c, r.withDecryption()).byPath(r))
-                .reads(
-                        GetParameterHistoryRequest.class,
-                        (c, r) -> new ParameterReads(c, r.withDecryption()).history(r))
-                .reads(
-                        DescribeParametersRequest.class,
-                        (c, r) -> new ParameterReads(c, false).describe(r));
+    public static void declare(ServiceApi service) {
+        service.read(GetParameterRequest.class, with(ParameterReads::get)).on(PARAMETER);
+        service.read(GetParametersRequest.class, with(ParameterReads::getAll)).on(PARAMETER);
+        // As in AWS, the permission on a path covers every parameter below it.
+        service.read(GetParametersByPathRequest.class, with(ParameterReads::byPath))
+                .on(PARAMETER, "Path")
+                .condition("ssm:Recursive", request -> Boolean.TRUE.equals(request.recursive()));
+        service.read(GetParameterHistoryRequest.class, with(ParameterReads::history)).on(PARAMETER);
+        service.read(DescribeParametersRequest.class, with(ParameterReads::describe));
+    }
+
+    private static <Q extends SdkPojo> BiFunction<RequestContext, Q, SdkPojo> with(
+            BiFunction<ParameterReads, Q, SdkPojo> handler) {
+        return (context, request) -> handler.apply(new ParameterReads(context, request), request);
     }
 
     static AwsServiceException versionNotFound(StoredParameter parameter, String selector) {
@@ -76,10 +82,12 @@ public final class ParameterReads {
     }
 
     private GetParameterResponse get(GetParameterRequest request) {
-        var reference = ParameterReference.parse(request.name());
-        Parameter found = find(reference);
+        String name = request.name();
+        Parameter found = find(name);
         if (found == null) {
-            throw versionNotFound(require(reference).model(), String.valueOf(reference.selector()));
+            throw versionNotFound(
+                    PARAMETER.get(scope, name).model(),
+                    String.valueOf(Parameters.selectorOf(name)));
         }
         return GetParameterResponse.builder().parameter(found).build();
     }
@@ -88,7 +96,7 @@ public final class ParameterReads {
         var found = new ArrayList<Parameter>();
         var missing = new ArrayList<String>();
         for (String name : new TreeSet<>(request.names())) {
-            Parameter parameter = find(ParameterReference.parse(name));
+            Parameter parameter = find(name);
             if (parameter == null) {
                 missing.add(name);
             } else {
@@ -98,24 +106,13 @@ public final class ParameterReads {
         return GetParametersResponse.builder().parameters(found).invalidParameters(missing).build();
     }
 
-    private @Nullable Resource<StoredParameter> row(ParameterReference reference) {
-        return reference.isVisibleTo(context) ? PARAMETERS.find(state, reference.id()) : null;
-    }
-
-    private Resource<StoredParameter> require(ParameterReference reference) {
-        Resource<StoredParameter> row = row(reference);
+    private @Nullable Parameter find(String name) {
+        Resource<StoredParameter> row = PARAMETER.find(scope, name);
         if (row == null) {
-            throw AwsErrors.of(PARAMETERS.notFound(reference.id()));
+            return publicParameter(
+                    Parameters.idOf(name.strip().replaceFirst("^arn:.*?:parameter/", "")));
         }
-        return row;
-    }
-
-    private @Nullable Parameter find(ParameterReference reference) {
-        Resource<StoredParameter> row = row(reference);
-        if (row == null) {
-            return publicParameter(reference.id());
-        }
-        String selector = reference.selector();
+        String selector = Parameters.selectorOf(name);
         Version version = selector == null ? row.model().latest() : row.model().select(selector);
         return version == null
                 ? null
@@ -143,24 +140,15 @@ public final class ParameterReads {
         String prefix = ParameterFilters.prefix(request.path());
         boolean recursive = Boolean.TRUE.equals(request.recursive());
         List<ParameterStringFilter> filters = request.parameterFilters();
-        var page =
-                page(
-                        pages(
-                                10,
-                                request.maxResults(),
-                                request.nextToken(),
-                                List.of(prefix, recursive, filters)),
-                        prefix,
-                        ParameterFilters.of(filters, ParameterFilters.PATH_KEYS)
-                                .and(row -> ParameterFilters.isBelow(row.id(), prefix, recursive)));
+        var rows =
+                PARAMETERS
+                        .list(scope.state(), prefix)
+                        .filter(ParameterFilters.of(filters, ParameterFilters.PATH_KEYS))
+                        .filter(row -> ParameterFilters.isBelow(row.id(), prefix, recursive));
+        var page = PATH_PAGING.page(request, rows);
         return GetParametersByPathResponse.builder()
                 .parameters(
-                        page.rows().stream()
-                                .map(
-                                        row ->
-                                                view(row, labelledOrLatest(row.model(), filters))
-                                                        .build())
-                                .toList())
+                        page.map(row -> view(row, labelledOrLatest(row.model(), filters)).build()))
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -188,20 +176,17 @@ public final class ParameterReads {
         }
         // No account shares parameters with another.
         boolean own = !Boolean.TRUE.equals(request.shared());
-        var page =
-                page(
-                        pages(50, request.maxResults(), request.nextToken(), filters),
-                        "",
-                        ParameterFilters.of(filters, ParameterFilters.DESCRIBE_KEYS).and(_ -> own));
+        var filter = ParameterFilters.of(filters, ParameterFilters.DESCRIBE_KEYS).and(_ -> own);
+        var page = PAGING.page(request, PARAMETER.list(scope).filter(filter));
         return DescribeParametersResponse.builder()
-                .parameters(page.rows().stream().map(this::metadata).toList())
+                .parameters(page.map(this::metadata))
                 .nextToken(page.nextToken())
                 .build();
     }
 
     private GetParameterHistoryResponse history(GetParameterHistoryRequest request) {
-        Resource<StoredParameter> row = require(ParameterReference.parse(request.name()));
-        Pages pages = pages(50, request.maxResults(), request.nextToken(), List.of(row.id()));
+        Resource<StoredParameter> row = PARAMETER.get(scope, request.name());
+        Pages pages = PAGING.of(request);
         Long last = pages.last(Long::valueOf);
         var page =
                 pages.cut(
@@ -209,44 +194,22 @@ public final class ParameterReads {
                                 .filter(each -> last == null || each.number() > last),
                         Version::number);
         return GetParameterHistoryResponse.builder()
-                .parameters(page.rows().stream().map(version -> historyView(row, version)).toList())
+                .parameters(page.map(version -> historyView(row, version)))
                 .nextToken(page.nextToken())
                 .build();
-    }
-
-    private static Pages pages(
-            int max, @Nullable Integer size, @Nullable String token, List<?> filters) {
-        return Pages.of(
-                message -> AwsErrors.of("InvalidNextToken", message),
-                max,
-                max,
-                size,
-                token,
-                filters);
-    }
-
-    private Pages.Page<Resource<StoredParameter>> page(
-            Pages pages, String prefix, Predicate<Resource<StoredParameter>> filter) {
-        String last = pages.last(id -> id);
-        return pages.cut(
-                PARAMETERS
-                        .list(state, prefix)
-                        .filter(row -> last == null || row.id().compareTo(last) > 0)
-                        .filter(filter),
-                Resource::id);
     }
 
     private String value(Resource<StoredParameter> row, Version version) {
         var values = ParameterWrites.values(context);
         return version.type().equals("SecureString") && !decrypt
-                ? values.encrypted(state, row, version.id()).ciphertext()
-                : new String(values.decrypt(state, row, version.id()), UTF_8);
+                ? values.encrypted(scope.state(), row, version.id()).ciphertext()
+                : new String(values.decrypt(scope.state(), row, version.id()), UTF_8);
     }
 
     private Parameter.Builder view(Resource<StoredParameter> row, Version version) {
         return Parameter.builder()
                 .name(row.model().name())
-                .arn(context.arn("ssm", "parameter" + row.id()))
+                .arn(PARAMETER.arn(scope.region(), row))
                 .type(version.type())
                 .dataType(version.dataType())
                 .version(version.number())
@@ -258,7 +221,7 @@ public final class ParameterReads {
         Version version = row.model().latest();
         return ParameterMetadata.builder()
                 .name(row.model().name())
-                .arn(context.arn("ssm", "parameter" + row.id()))
+                .arn(PARAMETER.arn(scope.region(), row))
                 .type(version.type())
                 .tier(version.tier())
                 .dataType(version.dataType())

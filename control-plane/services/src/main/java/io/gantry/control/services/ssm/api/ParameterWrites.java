@@ -1,6 +1,7 @@
 package io.gantry.control.services.ssm.api;
 
 import static io.gantry.control.services.ssm.api.ParameterValidator.invalid;
+import static io.gantry.control.services.ssm.api.Parameters.PARAMETER;
 import static io.gantry.control.services.ssm.core.SsmState.PARAMETERS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
@@ -8,8 +9,9 @@ import static java.util.Objects.requireNonNullElse;
 import io.gantry.common.model.Arn;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.EncryptedResources;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ssm.core.StoredParameter;
 import io.gantry.control.services.ssm.core.StoredParameter.Version;
@@ -22,7 +24,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.ssm.model.DeleteParameterRequest;
-import software.amazon.awssdk.services.ssm.model.DeleteParameterResponse;
 import software.amazon.awssdk.services.ssm.model.DeleteParametersRequest;
 import software.amazon.awssdk.services.ssm.model.DeleteParametersResponse;
 import software.amazon.awssdk.services.ssm.model.LabelParameterVersionRequest;
@@ -39,19 +40,24 @@ public final class ParameterWrites {
 
     private ParameterWrites() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writesUnhashed(PutParameterRequest.class, ParameterWrites::put)
-                .writes(DeleteParameterRequest.class, ParameterWrites::delete)
-                .writes(DeleteParametersRequest.class, ParameterWrites::deleteAll)
-                .writes(LabelParameterVersionRequest.class, ParameterWrites::label)
-                .writes(UnlabelParameterVersionRequest.class, ParameterWrites::unlabel);
+    public static void declare(ServiceApi service) {
+        service.write(PutParameterRequest.class, ParameterWrites::put)
+                .creates(PARAMETER)
+                .sensitive()
+                .condition("ssm:Overwrite", request -> Boolean.TRUE.equals(request.overwrite()))
+                .restricts("Policies", "an empty list")
+                .withoutEffect("KeyId");
+        service.writeVoid(DeleteParameterRequest.class, ParameterWrites::delete).on(PARAMETER);
+        service.write(DeleteParametersRequest.class, ParameterWrites::deleteAll).on(PARAMETER);
+        service.write(LabelParameterVersionRequest.class, ParameterWrites::label).on(PARAMETER);
+        service.write(UnlabelParameterVersionRequest.class, ParameterWrites::unlabel).on(PARAMETER);
     }
 
     static EncryptedResources<StoredParameter> values(RequestContext context) {
         return new EncryptedResources<>(context, PARAMETERS, "InvalidKeyId", "InvalidKeyId");
     }
 
+    /** As in AWS, a write takes neither an ARN nor a selector. */
     static String idOf(String name) {
         return StoredParameter.idOf(name.strip());
     }
@@ -81,7 +87,7 @@ public final class ParameterWrites {
         if (row == null) {
             List<Version> first = List.of(version(context, request, null));
             return Resource.of(id, new StoredParameter(request.name().strip(), first, Map.of()))
-                    .withTags(ParameterTags.toMap(request.tags()));
+                    .withTags(RequestMembers.tags(request));
         }
         if (!Boolean.TRUE.equals(request.overwrite())) {
             throw AwsErrors.of(
@@ -150,10 +156,8 @@ public final class ParameterWrites {
                 : "Standard";
     }
 
-    private static DeleteParameterResponse delete(
-            RequestContext context, DeleteParameterRequest request) {
+    private static void delete(RequestContext context, DeleteParameterRequest request) {
         values(context).delete(idOf(request.name()));
-        return DeleteParameterResponse.builder().build();
     }
 
     private static DeleteParametersResponse deleteAll(
