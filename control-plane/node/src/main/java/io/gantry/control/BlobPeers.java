@@ -1,9 +1,9 @@
 package io.gantry.control;
 
+import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.PeerClient;
 import io.gantry.control.kernel.blob.DirectoryBlobStore;
 import io.gantry.control.kernel.blob.ReplicatedBlobStore;
-import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.operator.OperatorRefused;
 import java.io.IOException;
@@ -59,7 +59,7 @@ final class BlobPeers {
 
     private OperatorDownload.Content copy(JsonNode request) {
         String id = request.path("id").asString("");
-        RaftConfig.Peer source =
+        Peer source =
                 calls.others().stream()
                         .filter(peer -> peer.id().equals(request.path("node").asString("")))
                         .findFirst()
@@ -73,9 +73,9 @@ final class BlobPeers {
     }
 
     private final class Member implements ReplicatedBlobStore.Peer {
-        private final RaftConfig.Peer peer;
+        private final Peer peer;
 
-        Member(RaftConfig.Peer peer) {
+        Member(Peer peer) {
             this.peer = peer;
         }
 

@@ -9,10 +9,10 @@ import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.SigV4;
 import io.gantry.control.ControlPlaneConfig.Auth;
-import io.gantry.control.ControlPlaneConfig.Peer;
 import io.gantry.control.NodeLogic.Choices;
 import io.gantry.control.admin.JoinCalls;
 import io.gantry.control.admin.OperatorAccess;
+import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.PeerClient;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
@@ -72,6 +72,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -119,21 +120,25 @@ public final class ControlPlane implements AutoCloseable {
 
         NodeTls tls = NodeTlsLoader.load(config, clock);
         var security = ApiSecurity.start(config.tls(), tls, closing);
-        UUID joins = new Joining(config, security).group();
+        UUID joins = new Joining(config, security).group(RaftNode.groupOf(config.dataDirectory()));
         // Closed after the log, so that it has seen all that was applied.
         var events = closing.on(new EventLog(clock));
 
         RaftNode raft =
                 closing.on(RaftNode.start(raftConfig(config, joins), events.witness(), tls));
+        Supplier<List<Peer>> members = () -> Peer.allOf(raft.membership());
         HazelcastLiveStore live =
                 closing.on(
                         HazelcastLiveStore.of(
                                 "gantry",
                                 self.host(),
                                 self.livePort(),
-                                LiveMembers.of(config, raft.membership().peers()),
+                                LiveMembers.of(config, members.get()),
                                 tls));
-        raft.addMembersListener(peers -> live.members(LiveMembers.of(config, peers)));
+        raft.addMembersListener(
+                peers ->
+                        live.members(
+                                LiveMembers.of(config, peers.stream().map(Peer::of).toList())));
         RootKeyPublisher.start(raft, new RootCredentials(config.rootCredentials()));
 
         LoopThread leaderLoop = closing.on(new LoopThread("leader"));
@@ -151,7 +156,7 @@ public final class ControlPlane implements AutoCloseable {
                 closing.on(new OutboundClient(config.limits().outbound(), () -> ports(raft)));
         var credentials = new RootCredentials(config.rootCredentials());
         var peerClient = closing.on(new PeerClient(tls, config.tls().statusToken()));
-        var peerCalls = new PeerCalls(raft, config.node(), peerClient);
+        var peerCalls = new PeerCalls(raft, members, config.node(), peerClient);
         NodeStorage storage = NodeStorage.open(config, peerCalls, closing);
         var keys = closing.on(new KeyReplication(raft, peerCalls, config.dataDirectory()));
         var context =
@@ -274,11 +279,7 @@ public final class ControlPlane implements AutoCloseable {
                         context, modules, new NodeHeadroom(config, commands, security, clock));
         metrics.headroom(headroom, audience);
         operatorCalls.putAll(new HeadroomCalls(headroom, peerCalls).byName());
-        var probes =
-                new NodeProbes(
-                        () -> raft.membership().peers(),
-                        raft::state,
-                        closing.on(new LoopThread("probes")));
+        var probes = new NodeProbes(members, raft::state, closing.on(new LoopThread("probes")));
         operatorCalls.putAll(
                 new FindingCalls(
                                 config.node(),
@@ -396,13 +397,10 @@ public final class ControlPlane implements AutoCloseable {
     }
 
     private static RaftConfig raftConfig(ControlPlaneConfig config, @Nullable UUID joins) {
-        List<RaftConfig.Peer> peers =
-                config.peers().stream()
-                        .map(peer -> new RaftConfig.Peer(peer.id(), peer.host(), peer.raftPort()))
-                        .toList();
+
         return new RaftConfig(
                 config.node(),
-                peers,
+                config.peers().stream().map(Peer::raft).toList(),
                 config.listen(),
                 config.dataDirectory(),
                 config.raftTiming(),

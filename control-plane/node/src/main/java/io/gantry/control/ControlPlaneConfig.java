@@ -3,7 +3,9 @@ package io.gantry.control;
 import io.gantry.common.config.Amount;
 import io.gantry.common.config.Settings;
 import io.gantry.common.model.HostGuarantee;
-import io.gantry.control.kernel.raft.RaftConfig;
+import io.gantry.control.admin.Peer;
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.machines.MachinesConfig;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
@@ -74,12 +76,12 @@ public record ControlPlaneConfig(
         PrometheusConfig prometheus,
         MachinesConfig machines,
         TlsConfig tls,
-        RaftConfig.Timing raftTiming,
+        LogTiming raftTiming,
         List<HostGuarantee> requiredGuarantees,
         @Nullable Boolean trafficEncryption) {
     private static final Duration SHORTEST_RETENTION = Duration.ofHours(1);
     private static final Duration LONGEST_RETENTION = Duration.ofDays(30);
-    private static final int DEFAULT_BASE_PORT = 8700;
+
     private static final int MAX_DOMAIN_LENGTH = 200;
     private static final Pattern DOMAIN =
             Pattern.compile("([a-z0-9][a-z0-9-]{0,62}\\.)*[a-z][a-z0-9-]{0,62}");
@@ -202,58 +204,6 @@ public record ControlPlaneConfig(
     }
 
     /**
-     * A node of the control plane: API, Raft and live store listen on three ports in a row.
-     *
-     * @param basePort the API's
-     */
-    public record Peer(String id, String host, int basePort) {
-
-        /** Reads {@code id=host} or {@code id=host:basePort}. */
-        public static Peer parse(String text) {
-            int equals = text.indexOf('=');
-            if (equals <= 0 || equals == text.length() - 1) {
-                throw new IllegalArgumentException(
-                        "expected id=host or id=host:port, not '" + text + "'");
-            }
-            String address = text.substring(equals + 1).strip();
-            if (!address.matches("[^\\s=;/]+")) {
-                throw new IllegalArgumentException(
-                        "expected host or host:port without http://, and commas between nodes");
-            }
-            int colon = address.lastIndexOf(':');
-            return new Peer(
-                    text.substring(0, equals).strip(),
-                    colon < 0 ? address : address.substring(0, colon),
-                    colon < 0 ? DEFAULT_BASE_PORT : port(address.substring(colon + 1)));
-        }
-
-        private String url() {
-            return "http://" + host + ':' + basePort;
-        }
-
-        private static int port(String text) {
-            try {
-                int port = Integer.parseInt(text);
-                if (port > 0 && port + 2 <= 65_535) {
-                    return port;
-                }
-            } catch (NumberFormatException notANumber) {
-                throw new IllegalArgumentException("'" + text + "' is not a port", notANumber);
-            }
-            throw new IllegalArgumentException("port " + text + " is out of range");
-        }
-
-        /** Where the replicated log listens. */
-        public int raftPort() {
-            return basePort + 1;
-        }
-
-        int livePort() {
-            return basePort + 2;
-        }
-    }
-
-    /**
      * Reads the settings.
      *
      * @throws io.gantry.common.config.SettingsException with everything that is wrong with them
@@ -276,7 +226,7 @@ public record ControlPlaneConfig(
         if (!address.isEmpty() && (peers.isEmpty() || !join.isEmpty())) {
             peers = address;
         } else if (peers.isEmpty()) {
-            peers = List.of(new Peer(node, "127.0.0.1", DEFAULT_BASE_PORT));
+            peers = List.of(new Peer(node, "127.0.0.1", Peer.DEFAULT_BASE_PORT));
         }
         Peer self = peers.stream().filter(peer -> peer.id().equals(node)).findFirst().orElse(null);
         if (self == null) {
@@ -309,7 +259,7 @@ public record ControlPlaneConfig(
                 settings.url("NODE_URL", self.url()),
                 Losses.from(settings),
                 join,
-                settings.size("MIN_FREE_SPACE", RaftConfig.Limits.USUAL_FREE_BYTES),
+                settings.size("MIN_FREE_SPACE", CommandLog.DEFAULT_MIN_FREE_BYTES),
                 functions(settings),
                 Throttling.of(
                         settings.list(

@@ -1,7 +1,7 @@
 package io.gantry.control;
 
 import io.gantry.common.config.Settings;
-import io.gantry.control.kernel.raft.RaftConfig.Timing;
+import io.gantry.control.kernel.log.LogTiming;
 import java.time.Duration;
 
 /** Reads the settings that say when a leader is replaced. */
@@ -13,14 +13,14 @@ final class ElectionConfig {
 
     private ElectionConfig() {}
 
-    static Timing from(Settings settings) {
-        Duration timeout = settings.duration("ELECTION_TIMEOUT", Timing.DEFAULT.election());
+    static LogTiming from(Settings settings) {
+        Duration timeout = settings.duration("ELECTION_TIMEOUT", LogTiming.DEFAULT.election());
         if (timeout.compareTo(MIN_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
             settings.refuse("ELECTION_TIMEOUT", "must be from 100ms to 1m");
-            return Timing.DEFAULT;
+            return LogTiming.DEFAULT;
         }
         Duration max = timeout.dividedBy(MIN_HEARTBEATS_PER_TIMEOUT);
-        Duration standard = Timing.DEFAULT.heartbeat();
+        Duration standard = LogTiming.DEFAULT.heartbeat();
         Duration heartbeat =
                 settings.duration(
                         "HEARTBEAT_INTERVAL", max.compareTo(standard) < 0 ? max : standard);
@@ -30,6 +30,6 @@ final class ElectionConfig {
                     "must be from 10ms to %dms, a fifth of the election timeout"
                             .formatted(max.toMillis()));
         }
-        return new Timing(timeout, heartbeat, Timing.DEFAULT.submit());
+        return new LogTiming(timeout, heartbeat, LogTiming.DEFAULT.submit());
     }
 }

@@ -1,8 +1,8 @@
 package io.gantry.control;
 
+import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.PeerClient;
 import io.gantry.control.events.Neighbours;
-import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
@@ -28,7 +28,7 @@ final class EventPeers implements Neighbours {
                 : calls.others().stream().map(this::neighbour).toList();
     }
 
-    private Neighbour neighbour(RaftConfig.Peer peer) {
+    private Neighbour neighbour(Peer peer) {
         return (after, until) -> {
             var range = Map.of("after", after, "until", until);
             return PeerClient.await(

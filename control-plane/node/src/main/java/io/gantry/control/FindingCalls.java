@@ -5,12 +5,12 @@ import io.gantry.common.doctor.CheckReport;
 import io.gantry.common.doctor.ClockSkew;
 import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Identity;
+import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.PeerClient;
 import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.doctor.Findings;
 import io.gantry.control.doctor.Machine;
-import io.gantry.control.kernel.raft.RaftConfig;
-import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.services.ecs.agent.WorkerReports;
 import io.gantry.control.services.ecs.agent.WorkerReports.Received;
@@ -41,7 +41,7 @@ final class FindingCalls {
     private record Collected(CompletableFuture<Findings> findings, long atNanos) {}
 
     private final String self;
-    private final RaftNode raft;
+    private final Replica replica;
     private final PeerCalls peers;
     private final NodeProbes probes;
     private final WorkerReports workers;
@@ -50,13 +50,13 @@ final class FindingCalls {
 
     FindingCalls(
             String self,
-            RaftNode raft,
+            Replica replica,
             PeerCalls peers,
             NodeProbes probes,
             WorkerReports workers,
             Clock clock) {
         this.self = self;
-        this.raft = raft;
+        this.replica = replica;
         this.peers = peers;
         this.probes = probes;
         this.workers = workers;
@@ -85,7 +85,7 @@ final class FindingCalls {
 
         @Override
         public JsonNode answer(JsonNode request, Identity caller) {
-            WorkerKey key = raft.state().get(WorkerKey.TABLE, caller.accessKey());
+            WorkerKey key = replica.state().get(WorkerKey.TABLE, caller.accessKey());
             return key == null || key.instance() == null
                     ? json(new Findings(List.of()), null)
                     : about(key.instance().toString());
@@ -119,7 +119,7 @@ final class FindingCalls {
     private Findings collect() {
         long askedMillis = clock.nowMillis();
         var requests = new HashMap<String, CompletableFuture<byte[]>>();
-        for (RaftConfig.Peer peer : peers.others()) {
+        for (Peer peer : peers.others()) {
             requests.put(
                     peer.id(),
                     peers.post(peer, PEER_CALL, Map.of(), TIMEOUT, BodyHandlers.ofByteArray()));
@@ -143,13 +143,13 @@ final class FindingCalls {
                                 (one, other) -> one.ageMillis() <= other.ageMillis() ? one : other);
                     }
                 });
-        for (RaftConfig.Peer peer : raft.membership().peers()) {
+        for (Peer peer : peers.members()) {
             NodeAnswer answer = answers.get(peer.id());
             machines.add(
                     Machine.node(
                             peer.id(),
                             peer.host(),
-                            peer.port() - 1,
+                            peer.basePort(),
                             answer == null ? CheckReport.EMPTY : answer.own(),
                             ClockSkew.amongNodes(peer.id(), leads)));
         }
@@ -158,7 +158,7 @@ final class FindingCalls {
     }
 
     private void addWorkers(Map<String, Received> reports, List<Machine> machines) {
-        raft.state()
+        replica.state()
                 .everywhere()
                 .flatMap(region -> ClusterState.of(region).workers().values())
                 .filter(row -> row.connected() && !FargatePool.isProxy(row))

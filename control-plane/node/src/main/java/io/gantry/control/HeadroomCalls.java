@@ -1,7 +1,7 @@
 package io.gantry.control;
 
+import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.PeerClient;
-import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.metrics.HeadroomReport;
 import io.gantry.control.operator.OperatorCall;
 import java.io.IOException;
@@ -42,7 +42,7 @@ record HeadroomCalls(HeadroomReport report, PeerCalls peers) {
         return warnings;
     }
 
-    private CompletableFuture<byte[]> ask(RaftConfig.Peer peer) {
+    private CompletableFuture<byte[]> ask(Peer peer) {
         return peers.post(peer, OWN, Map.of(), TIMEOUT, BodyHandlers.ofByteArray());
     }
 

@@ -4,8 +4,6 @@ import io.gantry.common.wire.HttpReply;
 import io.gantry.control.admin.PeerClient;
 import io.gantry.control.http.HttpServer.Page;
 import io.gantry.control.http.WaitingRoom;
-import io.gantry.control.kernel.raft.RaftNode;
-import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,10 +33,9 @@ final class Joining {
      * The group to join: what the node's directory remembers, or what others say, for whom this
      * waits as long as it takes. Null for a node that does not join but found one.
      *
-     * @throws IOException if the directory cannot be read, or is of a node that was removed
+     * @throws IOException if the wait is interrupted
      */
-    @Nullable UUID group() throws IOException {
-        UUID remembered = RaftNode.groupOf(config.dataDirectory());
+    @Nullable UUID group(@Nullable UUID remembered) throws IOException {
         if (config.join().isEmpty() || remembered != null) {
             return config.join().isEmpty() ? null : remembered;
         }
@@ -46,13 +43,14 @@ final class Joining {
                 .addKeyValue("node", config.node())
                 .addKeyValue("join", config.join())
                 .log("looks for the control plane that it is to be added to");
-        Vertx vertx = security.port().newVertx();
-        var room = new WaitingRoom(vertx, config.listen(), config.self().basePort(), pages());
+
+        var room =
+                new WaitingRoom(
+                        security.port(), config.listen(), config.self().basePort(), pages());
         try (var client = new PeerClient(security.tls(), config.tls().statusToken())) {
             return await(client);
         } finally {
             room.close();
-            vertx.close().await();
         }
     }
 

@@ -1,8 +1,8 @@
 package io.gantry.control;
 
+import io.gantry.control.admin.Peer;
 import io.gantry.control.aws.crypto.EncryptionKey;
 import io.gantry.control.aws.crypto.Keyring;
-import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.operator.OperatorRefused;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -42,8 +42,7 @@ final class KeyPeers implements Keyring.Peers {
     }
 
     /** Completes with null if the member does not answer with its keys. */
-    private CompletableFuture<@Nullable List<EncryptionKey>> call(
-            RaftConfig.Peer peer, JsonNode message) {
+    private CompletableFuture<@Nullable List<EncryptionKey>> call(Peer peer, JsonNode message) {
         return peers.post(peer, CALL, message, TIMEOUT, HttpResponse.BodyHandlers.ofByteArray())
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .<@Nullable List<EncryptionKey>>thenApply(body -> decode(JSON.readTree(body)))

@@ -4,7 +4,7 @@ import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.crypto.KeyFile;
 import io.gantry.control.aws.crypto.KeyUnavailableException;
 import io.gantry.control.aws.crypto.Keyring;
-import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorRefused;
 import java.nio.file.Path;
@@ -22,12 +22,12 @@ final class KeyReplication implements OperatorCall, AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
 
-    private final RaftNode raft;
+    private final Replica replica;
     private final Keyring keyring;
     private final Thread copier;
 
-    KeyReplication(RaftNode raft, PeerCalls peers, Path dataDirectory) {
-        this.raft = raft;
+    KeyReplication(Replica replica, PeerCalls peers, Path dataDirectory) {
+        this.replica = replica;
         keyring =
                 new Keyring(new KeyFile(dataDirectory.resolve("secrets-key")), new KeyPeers(peers));
         copier = Thread.ofVirtual().name("key-replication").start(this::copyMissingKeys);
@@ -48,7 +48,7 @@ final class KeyReplication implements OperatorCall, AutoCloseable {
     }
 
     private boolean copyMissingKey() {
-        String fingerprint = EncryptedValues.fingerprintInUse(raft.state());
+        String fingerprint = EncryptedValues.fingerprintInUse(replica.state());
         try {
             if (fingerprint != null) {
                 keyring.require(fingerprint);

@@ -1,6 +1,6 @@
 package io.gantry.control;
 
-import io.gantry.control.kernel.raft.RaftConfig;
+import io.gantry.control.admin.Peer;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,15 +13,15 @@ final class LiveMembers {
     /**
      * The members; of a control plane that this node knows nothing of yet, those it was told of.
      *
-     * @param members as the log says, with the ports of the log
+     * @param members as the log says
      */
-    static List<String> of(ControlPlaneConfig config, List<RaftConfig.Peer> members) {
+    static List<String> of(ControlPlaneConfig config, List<Peer> members) {
         Set<String> addresses = new LinkedHashSet<>();
-        members.forEach(peer -> addresses.add(peer.host() + ':' + (peer.port() + 1)));
+        members.forEach(peer -> addresses.add(peer.host() + ':' + peer.livePort()));
         if (members.isEmpty()) {
             config.peers().forEach(peer -> addresses.add(peer.host() + ':' + peer.livePort()));
             for (String address : config.join()) {
-                ControlPlaneConfig.Peer peer = ControlPlaneConfig.Peer.parse("member=" + address);
+                Peer peer = Peer.parse("member=" + address);
                 addresses.add(peer.host() + ':' + peer.livePort());
             }
         }

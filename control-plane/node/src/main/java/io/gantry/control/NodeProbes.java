@@ -6,8 +6,8 @@ import io.gantry.common.doctor.Probe;
 import io.gantry.common.doctor.ProbeResults;
 import io.gantry.common.doctor.TcpProbes;
 import io.gantry.common.time.Timers;
+import io.gantry.control.admin.Peer;
 import io.gantry.control.doctor.Findings;
-import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.agent.ProbePlanner;
 import io.gantry.control.services.elb.core.Placement;
@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 
 /** Probes the ports of the nodes on other machines, and the balancers on this node's LAN. */
 final class NodeProbes {
-    private final Supplier<List<RaftConfig.Peer>> peers;
+    private final Supplier<List<Peer>> peers;
     private final Supplier<State> state;
     private final Timers loop;
     private final TcpProbes probes = new TcpProbes(TcpProbes::connects);
     private volatile CheckReport report = CheckReport.EMPTY;
 
     /** Schedules the first round on a loop that may block. */
-    NodeProbes(Supplier<List<RaftConfig.Peer>> peers, Supplier<State> state, Timers loop) {
+    NodeProbes(Supplier<List<Peer>> peers, Supplier<State> state, Timers loop) {
         this.peers = peers;
         this.state = state;
         this.loop = loop;
@@ -54,14 +54,20 @@ final class NodeProbes {
         }
     }
 
-    private static Stream<Probe> ports(RaftConfig.Peer peer) {
+    private static Stream<Probe> ports(Peer peer) {
         if (LocalAddresses.isLocal(peer.host())) {
             return Stream.empty();
         }
         String from = LocalAddresses.sourceFor(peer.host());
-        int first = peer.port() - Findings.portOffset(Probe.Kind.RAFT);
+
         return Stream.of(Probe.Kind.API, Probe.Kind.RAFT, Probe.Kind.HAZELCAST)
-                .map(kind -> new Probe(kind, from, peer.host(), first + Findings.portOffset(kind)));
+                .map(
+                        kind ->
+                                new Probe(
+                                        kind,
+                                        from,
+                                        peer.host(),
+                                        peer.basePort() + Findings.portOffset(kind)));
     }
 
     private static Stream<Probe> listeners(State root, Placement placement) {

@@ -44,8 +44,8 @@ record OperatorWiring(
     Map<String, OperatorCall> calls(PeerClient client, ApiSecurity security, KeyReplication keys) {
         CommandLog commands = context.commands();
         RandomGenerator random = context.random();
-        Map<String, OperatorCall> calls =
-                new HashMap<>(new MemberCalls(raft.membership(), client).byName());
+        var members = new MemberCalls(raft.membership(), client);
+        Map<String, OperatorCall> calls = new HashMap<>(members.byName());
         calls.put("transfer-leadership", new TransferLeadership(raft.handover(), context.clock()));
         calls.put("summary", new RegionalCall(raft, commands, (own, _) -> new Summary(own)));
         calls.put("why", new RegionalCall(raft, commands, (own, _) -> new Why(own)));
@@ -72,7 +72,7 @@ record OperatorWiring(
                 new SensitiveCall(
                         new RotateRootKey(raft, commands, random),
                         Set.of("id", "replacedId", "graceSeconds")));
-        calls.putAll(TlsCalls.byName(config, raft, security, peerCalls));
+        calls.putAll(TlsCalls.byName(config, raft, members, security, peerCalls));
         calls.put(KeyPeers.CALL, new SensitiveCall(peerCalls.restrictCall(keys), Set.of()));
         return calls;
     }

@@ -2,10 +2,9 @@ package io.gantry.control;
 
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.SigV4Signer;
-import io.gantry.control.admin.MemberCalls;
+import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.PeerClient;
-import io.gantry.control.kernel.raft.RaftConfig;
-import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.RootKeys;
 import io.gantry.control.operator.OperatorCall;
@@ -21,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,18 +29,24 @@ import tools.jackson.databind.json.JsonMapper;
  * the receiver accepts no other key.
  */
 final class PeerCalls {
-    private final RaftNode raft;
+    private final Replica replica;
+    private final Supplier<List<Peer>> members;
     private final String self;
     private final PeerClient client;
 
-    PeerCalls(RaftNode raft, String self, PeerClient client) {
-        this.raft = raft;
+    PeerCalls(Replica replica, Supplier<List<Peer>> members, String self, PeerClient client) {
+        this.replica = replica;
+        this.members = members;
         this.self = self;
         this.client = client;
     }
 
-    List<RaftConfig.Peer> others() {
-        return raft.membership().peers().stream().filter(peer -> !peer.id().equals(self)).toList();
+    List<Peer> members() {
+        return members.get();
+    }
+
+    List<Peer> others() {
+        return members().stream().filter(peer -> !peer.id().equals(self)).toList();
     }
 
     /**
@@ -49,16 +55,12 @@ final class PeerCalls {
      * @param timeout until the response begins
      */
     <T> CompletableFuture<T> post(
-            RaftConfig.Peer peer,
-            String call,
-            Object message,
-            Duration timeout,
-            BodyHandler<T> response) {
-        InstallationIdentity identity = raft.state().realm();
+            Peer peer, String call, Object message, Duration timeout, BodyHandler<T> response) {
+        InstallationIdentity identity = replica.state().realm();
         if (identity == null) {
             return CompletableFuture.failedFuture(new IOException("this node has no root key yet"));
         }
-        URI uri = client.uri(MemberCalls.address(peer), "/gantry/" + call);
+        URI uri = client.uri(peer.address(), "/gantry/" + call);
         byte[] body = JsonMapper.shared().writeValueAsBytes(message);
         var request =
                 HttpRequest.newBuilder(uri).timeout(timeout).POST(BodyPublishers.ofByteArray(body));
@@ -111,7 +113,8 @@ final class PeerCalls {
 
     /** The operator API has verified the signature already. */
     private void authenticate(Identity caller) {
-        if (RootKeys.find(raft.state(), caller.accessKey(), System.currentTimeMillis()) == null) {
+        if (RootKeys.find(replica.state(), caller.accessKey(), System.currentTimeMillis())
+                == null) {
             throw OperatorRefused.denied("Only the root key may make the calls between nodes.");
         }
     }

@@ -1,12 +1,11 @@
 package io.gantry.control;
 
 import io.gantry.control.admin.MemberCalls;
+import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.TlsReport;
 import io.gantry.control.admin.TlsStep;
 import io.gantry.control.kernel.log.LogUnavailable;
-import io.gantry.control.kernel.raft.Membership;
-import io.gantry.control.kernel.raft.RaftConfig.Peer;
-import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.tls.TlsMode;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorRefused;
@@ -28,18 +27,24 @@ final class TlsCalls {
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final int MIN_LEVEL = 2;
 
-    private final RaftNode raft;
+    private final Replica replica;
+    private final MemberCalls membership;
     private final TlsPeers peers;
 
-    private TlsCalls(RaftNode raft, TlsPeers peers) {
-        this.raft = raft;
+    private TlsCalls(Replica replica, MemberCalls membership, TlsPeers peers) {
+        this.replica = replica;
+        this.membership = membership;
         this.peers = peers;
     }
 
     static Map<String, OperatorCall> byName(
-            ControlPlaneConfig config, RaftNode raft, ApiSecurity security, PeerCalls peerCalls) {
+            ControlPlaneConfig config,
+            Replica replica,
+            MemberCalls membership,
+            ApiSecurity security,
+            PeerCalls peerCalls) {
         var peers = new TlsPeers(config, security, peerCalls);
-        var calls = new TlsCalls(raft, peers);
+        var calls = new TlsCalls(replica, membership, peers);
         return Map.of(
                 "tls-status",
                 _ -> calls.status(),
@@ -54,11 +59,9 @@ final class TlsCalls {
     private JsonNode status() {
         ObjectNode reply = JSON.createObjectNode().put("ca", peers.ownReport().ca());
         var nodes = reply.putArray("nodes");
-        for (Peer member : raft.membership().peers()) {
+        for (Peer member : peers.members()) {
             ObjectNode row =
-                    nodes.addObject()
-                            .put("id", member.id())
-                            .put("address", MemberCalls.address(member));
+                    nodes.addObject().put("id", member.id()).put("address", member.address());
             TlsReport report = peers.report(member);
             if (report != null) {
                 row.put("mode", report.mode().name());
@@ -100,19 +103,18 @@ final class TlsCalls {
 
     private List<Peer> stableMembers() {
         try {
-            raft.catchUp().join();
+            replica.catchUp().join();
         } catch (CompletionException | LogUnavailable noQuorum) {
             throw OperatorRefused.unavailable("There is no quorum.");
         }
-        if (ClusterState.of(raft.state()).level() < MIN_LEVEL) {
+        if (ClusterState.of(replica.state()).level() < MIN_LEVEL) {
             throw OperatorRefused.conflict("TLS needs feature level 2: upgrade all nodes first.");
         }
-        Membership.Change change = raft.membership().view().change();
-        if (change != null && change.progress() == Membership.Progress.RUNNING) {
+        if (membership.isChanging()) {
             throw OperatorRefused.conflict(
                     "The members are changing; repeat the command afterwards.");
         }
-        return raft.membership().peers();
+        return peers.members();
     }
 
     private List<TlsReport> reports(List<Peer> members) {
@@ -122,7 +124,7 @@ final class TlsCalls {
             if (report == null) {
                 throw OperatorRefused.unavailable(
                         "%s (%s) does not answer. All nodes must be up: start or remove it, and repeat the command."
-                                .formatted(member.id(), MemberCalls.address(member)));
+                                .formatted(member.id(), member.address()));
             }
             reports.add(report);
         }
@@ -130,7 +132,7 @@ final class TlsCalls {
     }
 
     private long disconnectedWorkers() {
-        return ClusterState.of(raft.state())
+        return ClusterState.of(replica.state())
                 .everywhere()
                 .flatMap(state -> state.workers().values())
                 .filter(worker -> worker.status() != Worker.Status.INACTIVE)

@@ -1,10 +1,9 @@
 package io.gantry.control;
 
-import io.gantry.control.admin.MemberCalls;
+import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.PeerClient;
 import io.gantry.control.admin.TlsReport;
 import io.gantry.control.admin.TlsSwitch;
-import io.gantry.control.kernel.raft.RaftConfig.Peer;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.control.kernel.tls.TlsMode;
@@ -13,6 +12,7 @@ import io.gantry.control.operator.OperatorRefused;
 import java.io.IOException;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +40,10 @@ final class TlsPeers implements OperatorCall {
         this.security = security;
         this.peers = peers;
         this.own = new TlsSwitch(security.tls(), TlsFiles.in(config.dataDirectory()));
+    }
+
+    List<Peer> members() {
+        return peers.members();
     }
 
     TlsReport ownReport() {
@@ -84,8 +88,7 @@ final class TlsPeers implements OperatorCall {
         } catch (IOException failed) {
             throw OperatorRefused.unavailable(
                     "%s (%s) did not make the change: %s. See its log, and repeat the command."
-                            .formatted(
-                                    member.id(), MemberCalls.address(member), failed.getMessage()));
+                            .formatted(member.id(), member.address(), failed.getMessage()));
         }
     }
 

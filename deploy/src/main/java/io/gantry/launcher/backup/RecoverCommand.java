@@ -2,6 +2,7 @@ package io.gantry.launcher.backup;
 
 import io.gantry.common.config.Settings;
 import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.admin.Peer;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.raft.Recovery;
 import io.gantry.control.kernel.raft.Recovery.Findings;
@@ -154,7 +155,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 throw new Failure("Nothing was changed.");
             }
             lost.copyFromOtherNodes(System.out);
-            ControlPlaneConfig.Peer self = node.self();
+            Peer self = node.self();
             Path aside =
                     recovery.found(new RaftConfig.Peer(self.id(), self.host(), self.raftPort()));
             System.out.printf(

@@ -1,6 +1,5 @@
 package io.gantry.control.admin;
 
-import io.gantry.control.ControlPlaneConfig.Peer;
 import io.gantry.control.kernel.raft.Membership;
 import io.gantry.control.kernel.raft.Membership.Change;
 import io.gantry.control.kernel.raft.Membership.Node;
@@ -91,7 +90,7 @@ public final class MemberCalls {
         checkWaiting(newcomer);
         return begun(
                 () -> {
-                    membership.add(raft(newcomer));
+                    membership.add(newcomer.raft());
                     return null;
                 });
     }
@@ -100,7 +99,7 @@ public final class MemberCalls {
         String old = text(request, "old");
         Peer newcomer = newcomer(request);
         checkWaiting(newcomer);
-        return begun(() -> membership.replace(old, raft(newcomer)));
+        return begun(() -> membership.replace(old, newcomer.raft()));
     }
 
     private static JsonNode begun(Supplier<@Nullable String> change) {
@@ -122,15 +121,11 @@ public final class MemberCalls {
                 .anyMatch(
                         peer ->
                                 peer.id().equals(newcomer.id())
-                                        || address(peer)
-                                                .equals(
-                                                        newcomer.host()
-                                                                + ':'
-                                                                + newcomer.basePort()))) {
+                                        || address(peer).equals(newcomer.address()))) {
             // Refused in better words by the rules.
             return;
         }
-        String where = newcomer.host() + ':' + newcomer.basePort();
+        String where = newcomer.address();
         JsonNode status = client.status(where);
         if (status == null) {
             throw OperatorRefused.conflict(
@@ -184,12 +179,14 @@ public final class MemberCalls {
         return text;
     }
 
-    private static RaftConfig.Peer raft(Peer peer) {
-        return new RaftConfig.Peer(peer.id(), peer.host(), peer.raftPort());
+    /** Whether a change of members is in progress. */
+    public boolean isChanging() {
+        Change change = membership.view().change();
+        return change != null && change.progress() == Progress.RUNNING;
     }
 
     /** Where a member's API is: its ports are in a row. */
     public static String address(RaftConfig.Peer peer) {
-        return peer.host() + ':' + (peer.port() - 1);
+        return Peer.of(peer).address();
     }
 }

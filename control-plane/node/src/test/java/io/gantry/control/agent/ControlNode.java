@@ -4,12 +4,12 @@ import io.gantry.common.net.TestPorts;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.ControlPlaneConfig.Auth;
-import io.gantry.control.ControlPlaneConfig.Peer;
 import io.gantry.control.LimitsConfig;
 import io.gantry.control.PrometheusConfig;
 import io.gantry.control.StorageConfig;
 import io.gantry.control.TlsConfig;
-import io.gantry.control.kernel.raft.RaftConfig;
+import io.gantry.control.admin.Peer;
+import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.machines.MachinesConfig;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.core.gate.Throttling;
@@ -119,7 +119,7 @@ final class ControlNode implements AutoCloseable {
                         PrometheusConfig.NONE,
                         MachinesConfig.NONE,
                         TlsConfig.DEFAULT,
-                        RaftConfig.Timing.DEFAULT,
+                        LogTiming.DEFAULT,
                         List.of(),
                         null);
         return new ControlNode(url, ControlPlane.start(config));

@@ -1,7 +1,7 @@
 package io.gantry.control.agent;
 
 import io.gantry.common.check.Check;
-import io.gantry.control.ControlPlaneConfig.Peer;
+import io.gantry.control.admin.Peer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -16,6 +16,7 @@ public final class WaitingRoom implements AutoCloseable {
                     + " control plane yet.\"}";
 
     private final Map<String, Page> pages;
+    private final Vertx vertx;
     private final io.vertx.core.http.HttpServer server;
 
     /**
@@ -23,7 +24,8 @@ public final class WaitingRoom implements AutoCloseable {
      *
      * @param pages answers to GET by path; everything else is refused for now
      */
-    public WaitingRoom(Vertx vertx, String host, int port, Map<String, Page> pages) {
+    public WaitingRoom(ApiPort apiPort, String host, int port, Map<String, Page> pages) {
+        this.vertx = apiPort.newVertx();
         this.pages = Map.copyOf(pages);
         this.server = vertx.createHttpServer().requestHandler(this::answer);
         try {
@@ -53,5 +55,6 @@ public final class WaitingRoom implements AutoCloseable {
     @Override
     public void close() {
         server.close().await();
+        vertx.close().await();
     }
 }

@@ -2,9 +2,9 @@ package io.gantry.control.kernel.raft;
 
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.log.CommandLog.Committed;
+import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.RaftConfig.Peer;
-import io.gantry.control.kernel.raft.RaftConfig.Timing;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.command.ClusterCommand;
 import java.io.BufferedReader;
@@ -64,10 +64,10 @@ final class BenchmarkNode {
                             Integer.parseInt(peer.substring(colon + 1))));
         }
         var timing =
-                new Timing(
+                new LogTiming(
                         Duration.ofMillis(Long.parseLong(args[2])),
-                        Timing.DEFAULT.heartbeat(),
-                        Timing.DEFAULT.submit());
+                        LogTiming.DEFAULT.heartbeat(),
+                        LogTiming.DEFAULT.submit());
         var node =
                 RaftNode.start(
                         new RaftConfig(

@@ -2,8 +2,8 @@ package io.gantry.control.kernel.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
-import io.gantry.control.kernel.raft.RaftConfig.Timing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ class FastFailoverTest {
 
     private static RaftConfig patient(RaftConfig config) {
         var timing =
-                new Timing(LONG_SILENCE, config.timing().heartbeat(), config.timing().submit());
+                new LogTiming(LONG_SILENCE, config.timing().heartbeat(), config.timing().submit());
         return new RaftConfig(
                 config.id(),
                 config.peers(),

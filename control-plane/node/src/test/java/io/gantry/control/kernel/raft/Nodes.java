@@ -4,9 +4,9 @@ import io.gantry.common.check.Check;
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.log.ApplyListener;
+import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.RaftConfig.Peer;
-import io.gantry.control.kernel.raft.RaftConfig.Timing;
 import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
@@ -29,7 +29,7 @@ public final class Nodes implements AutoCloseable {
     private final Map<Integer, Release> releases = new ConcurrentSkipListMap<>();
     private final Map<Integer, RaftNode> running = new ConcurrentSkipListMap<>();
     private final Map<Integer, NodeTls> identities = new ConcurrentSkipListMap<>();
-    private Timing timing = Timing.DEFAULT;
+    private LogTiming timing = LogTiming.DEFAULT;
 
     Nodes(Path directory, int count, Limits limits) {
         this(directory, count, count, limits);
@@ -104,7 +104,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     /** That of nodes which are started from now on. */
-    void timing(Timing timing) {
+    void timing(LogTiming timing) {
         this.timing = timing;
     }
 

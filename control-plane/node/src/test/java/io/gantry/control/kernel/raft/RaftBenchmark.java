@@ -1,8 +1,8 @@
 package io.gantry.control.kernel.raft;
 
 import io.gantry.common.check.Check;
+import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.raft.RaftConfig.Peer;
-import io.gantry.control.kernel.raft.RaftConfig.Timing;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +41,7 @@ final class RaftBenchmark {
         int seconds = args.length < 1 ? 5 : Integer.parseInt(args[0]);
         int kills = args.length < 2 ? 10 : Integer.parseInt(args[1]);
         String election =
-                args.length < 3 ? String.valueOf(Timing.DEFAULT.election().toMillis()) : args[2];
+                args.length < 3 ? String.valueOf(LogTiming.DEFAULT.election().toMillis()) : args[2];
         var benchmark = new RaftBenchmark(Files.createTempDirectory("raft-benchmark"), election);
         try {
             benchmark.begin();

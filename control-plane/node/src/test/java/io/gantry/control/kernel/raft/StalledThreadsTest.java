@@ -5,8 +5,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
-import io.gantry.control.kernel.raft.RaftConfig.Timing;
 import io.gantry.control.kernel.state.Command;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,8 +32,9 @@ class StalledThreadsTest {
     private static final AtomicInteger ROUNDS = new AtomicInteger();
 
     /** The shortest that an operator can set, so that the stalls cause elections. */
-    private static final Timing HASTY =
-            new Timing(Duration.ofMillis(100), Duration.ofMillis(20), Timing.DEFAULT.submit());
+    private static final LogTiming HASTY =
+            new LogTiming(
+                    Duration.ofMillis(100), Duration.ofMillis(20), LogTiming.DEFAULT.submit());
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int TERMS = 3;

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Where commands are proposed, on any node. Many commands may share one entry of the log. */
 public interface CommandLog {
+    /** The disk space without which a log does not start: a few of its files and a snapshot. */
+    long DEFAULT_MIN_FREE_BYTES = 64L << 20;
 
     /**
      * Proposes a command. The future completes once it is committed and applied on the leader, or

@@ -1,6 +1,8 @@
 package io.gantry.control.kernel.raft;
 
 import io.gantry.common.time.Clock;
+import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.raft.snapshot.SnapshotTaker;
 import java.nio.file.Path;
@@ -26,7 +28,7 @@ public record RaftConfig(
         List<Peer> peers,
         String bindHost,
         Path dataDirectory,
-        Timing timing,
+        LogTiming timing,
         Limits limits,
         Clock clock,
         @Nullable UUID joins,
@@ -49,7 +51,7 @@ public record RaftConfig(
             List<Peer> peers,
             String bindHost,
             Path dataDirectory,
-            Timing timing,
+            LogTiming timing,
             Limits limits,
             Clock clock) {
         this(id, peers, bindHost, dataDirectory, timing, limits, clock, null, Release.OWN);
@@ -58,7 +60,13 @@ public record RaftConfig(
     /** A node with usual timing and limits that listens on all addresses. */
     public static RaftConfig of(String id, List<Peer> peers, Path dataDirectory) {
         return new RaftConfig(
-                id, peers, "0.0.0.0", dataDirectory, Timing.DEFAULT, Limits.USUAL, Clock.system());
+                id,
+                peers,
+                "0.0.0.0",
+                dataDirectory,
+                LogTiming.DEFAULT,
+                Limits.USUAL,
+                Clock.system());
     }
 
     Peer self() {
@@ -71,23 +79,6 @@ public record RaftConfig(
         String address() {
             return host + ':' + port;
         }
-    }
-
-    /**
-     * How long to wait for what.
-     *
-     * @param election silence after which a leader is replaced
-     * @param heartbeat time between a leader's messages to an idle follower
-     * @param submit bound of {@code submit}, {@code await} and {@code catchUp}
-     */
-    public record Timing(Duration election, Duration heartbeat, Duration submit) {
-
-        /**
-         * For nodes in one region. Followers of release 0.2.0 start an election after 150 ms of
-         * silence, so heartbeats must come twice as often.
-         */
-        public static final Timing DEFAULT =
-                new Timing(Duration.ofSeconds(1), Duration.ofMillis(75), Duration.ofMillis(4_500));
     }
 
     /**
@@ -123,9 +114,6 @@ public record RaftConfig(
         private static final long USUAL_BYTES = 64L * MIB;
         private static final Duration USUAL_AGE = Duration.ofHours(1);
 
-        /** Enough for a few files of the log and a snapshot. */
-        public static final long USUAL_FREE_BYTES = 64L * MIB;
-
         public SnapshotTaker.Thresholds snapshotThresholds() {
             return new SnapshotTaker.Thresholds(snapshotEntries, snapshotBytes, snapshotAge);
         }
@@ -149,7 +137,7 @@ public record RaftConfig(
                     segmentBytes,
                     USUAL_BYTES,
                     USUAL_AGE,
-                    USUAL_FREE_BYTES);
+                    CommandLog.DEFAULT_MIN_FREE_BYTES);
         }
 
         public Limits withFreeBytes(long bytes) {

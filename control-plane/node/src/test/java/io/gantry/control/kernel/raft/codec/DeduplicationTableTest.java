@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.Resources;
 import io.gantry.common.time.VirtualTime;
+import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.raft.AppliedIndex;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.raft.ReplicaStateMachine;
@@ -60,7 +61,7 @@ class DeduplicationTableTest {
                 List.of(new RaftConfig.Peer("n1", "127.0.0.1", 1)),
                 "127.0.0.1",
                 Path.of("none"),
-                RaftConfig.Timing.DEFAULT,
+                LogTiming.DEFAULT,
                 RaftConfig.Limits.USUAL,
                 time);
     }
