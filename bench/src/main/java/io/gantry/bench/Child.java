@@ -1,6 +1,6 @@
 package io.gantry.bench;
 
-import io.gantry.control.HeapGrowth;
+import io.gantry.control.startup.HeapGrowth;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

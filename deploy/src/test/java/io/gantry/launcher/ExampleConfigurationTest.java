@@ -3,7 +3,7 @@ package io.gantry.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.config.Settings;
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.worker.WorkerConfig;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.gantry.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.HeapGrowth;
+import io.gantry.control.startup.HeapGrowth;
 import io.gantry.launcher.local.Distribution;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;

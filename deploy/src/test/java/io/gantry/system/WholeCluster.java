@@ -6,7 +6,7 @@ import com.github.dockerjava.api.DockerClient;
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
 import io.gantry.control.ControlPlane;
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.worker.WorkerAgent;
 import io.gantry.worker.WorkerConfig;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.audit.AuditLog;
 import io.gantry.control.aws.auth.Callers;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.console.Console;
 import io.gantry.control.console.ConsoleAuthentication;
 import io.gantry.control.console.ConsoleFiles;

@@ -1,5 +1,6 @@
 package io.gantry.control;
 
+import io.gantry.common.io.Closer;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
@@ -8,12 +9,13 @@ import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.SigV4;
-import io.gantry.control.ControlPlaneConfig.Auth;
 import io.gantry.control.NodeLogic.Choices;
 import io.gantry.control.admin.JoinCalls;
+import io.gantry.control.admin.NodeGauges;
 import io.gantry.control.admin.OperatorAccess;
 import io.gantry.control.admin.Peer;
 import io.gantry.control.admin.PeerClient;
+import io.gantry.control.admin.StatusEndpoints;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.TransferEndpoint;
@@ -22,6 +24,9 @@ import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.blob.ContentSweeper;
 import io.gantry.control.aws.gate.FaultGate;
 import io.gantry.control.aws.metric.Prometheus;
+import io.gantry.control.config.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig.Auth;
+import io.gantry.control.config.PrometheusConfig;
 import io.gantry.control.events.EventLog;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.http.OutboundClient;
@@ -41,6 +46,12 @@ import io.gantry.control.metrics.WorkloadCollector;
 import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorDownload;
+import io.gantry.control.peer.KeyReplication;
+import io.gantry.control.peer.PeerCalls;
+import io.gantry.control.security.ApiSecurity;
+import io.gantry.control.security.NodeTlsLoader;
+import io.gantry.control.security.RootCredentials;
+import io.gantry.control.security.RootKeyPublisher;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.agent.AcsEndpoint;
 import io.gantry.control.services.ecs.agent.Sessions;
@@ -57,6 +68,14 @@ import io.gantry.control.services.ecs.stream.SessionMessenger;
 import io.gantry.control.services.ecs.stream.Streams;
 import io.gantry.control.services.logs.controller.LogMaintenance;
 import io.gantry.control.services.logs.core.LogsState;
+import io.gantry.control.startup.FreePorts;
+import io.gantry.control.startup.GroupDiscovery;
+import io.gantry.control.startup.LiveMembers;
+import io.gantry.control.startup.NodeStorage;
+import io.gantry.control.status.FindingCalls;
+import io.gantry.control.status.HeadroomCalls;
+import io.gantry.control.status.NodeHeadroom;
+import io.gantry.control.status.NodeProbes;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -85,12 +104,12 @@ public final class ControlPlane implements AutoCloseable {
 
     private static final int METRICS_FLUSH_SECONDS = 2;
 
-    private final Closing closing;
+    private final Closer closer;
     private final RaftNode raft;
     private final HttpServer http;
 
-    private ControlPlane(Closing closing, RaftNode raft, HttpServer http) {
-        this.closing = closing;
+    private ControlPlane(Closer closer, RaftNode raft, HttpServer http) {
+        this.closer = closer;
         this.raft = raft;
         this.http = http;
     }
@@ -101,34 +120,34 @@ public final class ControlPlane implements AutoCloseable {
      * @throws IOException that says what to do, if a port is taken or a directory unusable
      */
     public static ControlPlane start(ControlPlaneConfig config) throws IOException {
-        var closing = new Closing();
+        var closer = new Closer();
         FreePorts.check(config);
         try {
-            return wire(config, closing);
+            return wire(config, closer);
         } catch (IOException | RuntimeException failed) {
-            closing.close();
+            closer.close();
             throw failed;
         }
     }
 
-    private static ControlPlane wire(ControlPlaneConfig config, Closing closing)
-            throws IOException {
+    private static ControlPlane wire(ControlPlaneConfig config, Closer closer) throws IOException {
         Clock clock = Clock.system();
         RandomGenerator random = new SecureRandom();
         var ids = new IdSource(clock, random);
         Peer self = config.self();
 
         NodeTls tls = NodeTlsLoader.load(config, clock);
-        var security = ApiSecurity.start(config.tls(), tls, closing);
-        UUID joins = new Joining(config, security).group(RaftNode.groupOf(config.dataDirectory()));
+        var security = ApiSecurity.start(config.tls(), tls, closer);
+        UUID joins =
+                new GroupDiscovery(config, security)
+                        .group(RaftNode.groupOf(config.dataDirectory()));
         // Closed after the log, so that it has seen all that was applied.
-        var events = closing.on(new EventLog(clock));
+        var events = closer.on(new EventLog(clock));
 
-        RaftNode raft =
-                closing.on(RaftNode.start(raftConfig(config, joins), events.witness(), tls));
+        RaftNode raft = closer.on(RaftNode.start(raftConfig(config, joins), events.witness(), tls));
         Supplier<List<Peer>> members = () -> Peer.allOf(raft.membership());
         HazelcastLiveStore live =
-                closing.on(
+                closer.on(
                         HazelcastLiveStore.of(
                                 "gantry",
                                 self.host(),
@@ -141,9 +160,9 @@ public final class ControlPlane implements AutoCloseable {
                                 LiveMembers.of(config, peers.stream().map(Peer::of).toList())));
         RootKeyPublisher.start(raft, new RootCredentials(config.rootCredentials()));
 
-        LoopThread leaderLoop = closing.on(new LoopThread("leader"));
-        LoopThread patrolLoop = closing.on(new LoopThread("patrol"));
-        LoopThread sessionLoop = closing.on(new LoopThread("sessions"));
+        LoopThread leaderLoop = closer.on(new LoopThread("leader"));
+        LoopThread patrolLoop = closer.on(new LoopThread("patrol"));
+        LoopThread sessionLoop = closer.on(new LoopThread("sessions"));
         var metrics = new Metrics();
         var commands =
                 new StateBudget(
@@ -151,14 +170,13 @@ public final class ControlPlane implements AutoCloseable {
                         raft::state,
                         config.limits().stateBudgetBytes(),
                         Set.of(LogsState.STREAMS.name(), LogsState.SEGMENTS.name(), "logs.usage"));
-        closing.on(commands.startMeasuring());
-        var outbound =
-                closing.on(new OutboundClient(config.limits().outbound(), () -> ports(raft)));
+        closer.on(commands.startMeasuring());
+        var outbound = closer.on(new OutboundClient(config.limits().outbound(), () -> ports(raft)));
         var credentials = new RootCredentials(config.rootCredentials());
-        var peerClient = closing.on(new PeerClient(tls, config.tls().statusToken()));
+        var peerClient = closer.on(new PeerClient(tls, config.tls().statusToken()));
         var peerCalls = new PeerCalls(raft, members, config.node(), peerClient);
-        NodeStorage storage = NodeStorage.open(config, peerCalls, closing);
-        var keys = closing.on(new KeyReplication(raft, peerCalls, config.dataDirectory()));
+        NodeStorage storage = NodeStorage.open(config, peerCalls, closer);
+        var keys = closer.on(new KeyReplication(raft, peerCalls, config.dataDirectory()));
         var context =
                 new NodeContext(
                         config.node(),
@@ -173,14 +191,14 @@ public final class ControlPlane implements AutoCloseable {
                         storage.storage(),
                         keys.keyring());
         // The operator chose this address, so the rules for users' addresses do not apply.
-        var prometheus = closing.on(new OutboundClient(PrometheusConfig.OUTBOUND, List::of));
+        var prometheus = closer.on(new OutboundClient(PrometheusConfig.OUTBOUND, List::of));
         context.metrics()
                 .bind(
                         new Prometheus(
                                 config.prometheus().url(),
                                 config.prometheus().accounts(),
                                 prometheus::post));
-        closing.on(new LogMaintenance(context)).start();
+        closer.on(new LogMaintenance(context)).start();
         var joinCalls =
                 new JoinCalls(
                         raft,
@@ -219,20 +237,20 @@ public final class ControlPlane implements AutoCloseable {
         Authentication authentication = authentication(config, raft, clock);
         var authorizer = new Authorizer(raft, clock, Modules.principals());
         AuditLog audit =
-                closing.on(
+                closer.on(
                         new AuditLog(
                                 config.dataDirectory().resolve("audit"),
                                 config.records().auditRetention(),
                                 caller -> Callers.realm(raft.state(), caller),
                                 clock));
         ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
-        closing.on(virtualThreads::shutdownNow);
+        closer.on(virtualThreads::shutdownNow);
         Vertx vertx = security.port().newVertx();
-        closing.on(() -> vertx.close().await());
+        closer.on(() -> vertx.close().await());
         Audience audience = Audience.of(config.tls().statusToken());
         metrics.workloads(
                 new WorkloadCollector(raft::state, logic.ecs().telemetry(), clock, audience));
-        var pages = new Pages(config.node(), raft, metrics, audience);
+        var pages = new StatusEndpoints(config.node(), raft, metrics, audience);
         var console = ConsoleWiring.of(config, raft, context);
         var streams =
                 new Streams(
@@ -248,7 +266,7 @@ public final class ControlPlane implements AutoCloseable {
                         vertx, streams, raft, clock, config.node(), id -> address(raft, id), tls);
         var modules = new ArrayList<>(logic.modules());
         modules.add(new SessionApi(logic.ecs().context(), channels));
-        closing.on(new ContentSweeper(context, modules)).start();
+        closer.on(new ContentSweeper(context, modules)).start();
         List<Api> apis = Modules.apis(modules);
         var dispatcher =
                 new Dispatcher(
@@ -279,7 +297,7 @@ public final class ControlPlane implements AutoCloseable {
                         context, modules, new NodeHeadroom(config, commands, security, clock));
         metrics.headroom(headroom, audience);
         operatorCalls.putAll(new HeadroomCalls(headroom, peerCalls).byName());
-        var probes = new NodeProbes(members, raft::state, closing.on(new LoopThread("probes")));
+        var probes = new NodeProbes(members, raft::state, closer.on(new LoopThread("probes")));
         operatorCalls.putAll(
                 new FindingCalls(
                                 config.node(),
@@ -311,8 +329,7 @@ public final class ControlPlane implements AutoCloseable {
                         virtualThreads,
                         raft,
                         logic.ecs().telemetry()));
-        Map<String, OperatorDownload> downloads =
-                operatorWiring.downloads(events, metrics, closing);
+        Map<String, OperatorDownload> downloads = operatorWiring.downloads(events, metrics, closer);
         downloads.putAll(storage.downloads());
         downloads.put("audit", audit.download());
         var operators =
@@ -324,7 +341,7 @@ public final class ControlPlane implements AutoCloseable {
                         new OperatorAccess(authorizer, Modules.permissions(modules)));
         var site = console.site(dispatcher, operators, authorizer, audit);
         HttpServer http =
-                closing.on(
+                closer.on(
                         new HttpServer(
                                 vertx,
                                 config.listen(),
@@ -343,21 +360,21 @@ public final class ControlPlane implements AutoCloseable {
                                                 observer(metrics, audit))),
                                 virtualThreads,
                                 config.limits().http()));
-        closing.on(events::endStreams);
-        closing.on(site.versions());
-        closing.on(() -> sessions.closeAll("the node is closing"));
-        closing.on(streams);
+        closer.on(events::endStreams);
+        closer.on(site.versions());
+        closer.on(() -> sessions.closeAll("the node is closing"));
+        closer.on(streams);
         // First of all: until the listener closes, requests are served as by any follower.
-        closing.on(raft.handover()::leave);
+        closer.on(raft.handover()::leave);
         // Before that, while the other nodes can still copy blobs from this one.
-        closing.on(() -> context.metrics().flush().get(METRICS_FLUSH_SECONDS, TimeUnit.SECONDS));
+        closer.on(() -> context.metrics().flush().get(METRICS_FLUSH_SECONDS, TimeUnit.SECONDS));
         // Only now, as requests do without it.
         live.join();
         log.atInfo()
                 .addKeyValue("node", config.node())
                 .addKeyValue("url", config.publicUrl())
                 .log("control-plane node serves");
-        return new ControlPlane(closing, raft, http);
+        return new ControlPlane(closer, raft, http);
     }
 
     private static Dispatcher.Observer observer(Metrics metrics, AuditLog audit) {
@@ -453,7 +470,7 @@ public final class ControlPlane implements AutoCloseable {
     @Override
     public void close() {
         long begun = System.nanoTime();
-        closing.close();
+        closer.close();
         log.atInfo()
                 .addKeyValue("millis", Duration.ofNanos(System.nanoTime() - begun).toMillis())
                 .log("control-plane node stopped");

@@ -1,5 +1,6 @@
 package io.gantry.control;
 
+import io.gantry.common.io.Closer;
 import io.gantry.control.admin.Advise;
 import io.gantry.control.admin.DrainWorker;
 import io.gantry.control.admin.FaultCalls;
@@ -20,6 +21,7 @@ import io.gantry.control.admin.backup.BackupWriter;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.auth.Callers;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.events.EventLog;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.raft.RaftNode;
@@ -27,6 +29,12 @@ import io.gantry.control.metrics.Metrics;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.operator.SensitiveCall;
+import io.gantry.control.peer.EventPeers;
+import io.gantry.control.peer.KeyPeers;
+import io.gantry.control.peer.KeyReplication;
+import io.gantry.control.peer.PeerCalls;
+import io.gantry.control.security.ApiSecurity;
+import io.gantry.control.security.TlsCalls;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -78,7 +86,7 @@ record OperatorWiring(
     }
 
     /** Also opens the event log and starts scheduled backups. */
-    Map<String, OperatorDownload> downloads(EventLog events, Metrics metrics, Closing closing)
+    Map<String, OperatorDownload> downloads(EventLog events, Metrics metrics, Closer closer)
             throws IOException {
         Map<String, OperatorDownload> downloads =
                 new HashMap<>(
@@ -90,13 +98,13 @@ record OperatorWiring(
                                 new EventPeers(peerCalls)));
         downloads.computeIfPresent(
                 EventPeers.CALL, (_, copies) -> peerCalls.restrictDownload(copies));
-        downloads.put("snapshot", closing.on(new SaveSnapshot(raft, context.clock())));
+        downloads.put("snapshot", closer.on(new SaveSnapshot(raft, context.clock())));
         var backups =
                 new BackupScheduler(
                         new BackupWriter(
                                 context, raft::snapshot, state -> Modules.blobs(modules, state)),
                         config.storage().backups());
-        closing.on(backups).start();
+        closer.on(backups).start();
         metrics.gauges(backups.gauges());
         downloads.put("create-backup", backups);
         return downloads;

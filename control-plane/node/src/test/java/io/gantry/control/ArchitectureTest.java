@@ -174,7 +174,7 @@ class ArchitectureTest {
                         .should()
                         .resideInAnyPackage(packagesOf(LAYERS))
                         .as("each service is in a layer"),
-                slices().matching("io.gantry.control.(**)").should().beFreeOfCycles());
+                slices().matching("io.gantry.(**)").should().beFreeOfCycles());
     }
 
     private static String[] packagesOf(List<List<String>> layers) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.control.admin.backup.StoredItems;
 import io.gantry.control.aws.content.ContentStore;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.aws.core.StoredItem;

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.config.Settings;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.raft.codec.Release;
 import io.gantry.control.kernel.raft.disk.LevelMark;
 import io.gantry.control.kernel.state.InstallationIdentity.AccessKey;
+import io.gantry.control.security.RootCredentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
+import io.gantry.control.config.ControlPlaneConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

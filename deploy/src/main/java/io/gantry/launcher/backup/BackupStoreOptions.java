@@ -1,11 +1,11 @@
 package io.gantry.launcher.backup;
 
 import io.gantry.common.config.Settings;
-import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.admin.backup.BackupReader;
 import io.gantry.control.admin.backup.BackupScheduler;
 import io.gantry.control.aws.blob.S3BlobStore;
 import io.gantry.control.aws.crypto.KeyUnavailableException;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.blob.DirectoryBlobStore;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Installation;

@@ -1,8 +1,8 @@
 package io.gantry.launcher.backup;
 
-import io.gantry.control.ControlPlaneConfig;
-import io.gantry.control.StoredItems;
+import io.gantry.control.admin.backup.StoredItems;
 import io.gantry.control.aws.core.StoredItem;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.blob.DirectoryBlobStore;
 import io.gantry.control.kernel.state.State;
 import io.gantry.launcher.text.TerminalText;

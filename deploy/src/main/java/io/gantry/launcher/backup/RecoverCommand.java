@@ -1,8 +1,8 @@
 package io.gantry.launcher.backup;
 
 import io.gantry.common.config.Settings;
-import io.gantry.control.ControlPlaneConfig;
 import io.gantry.control.admin.Peer;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.kernel.raft.Recovery;
 import io.gantry.control.kernel.raft.Recovery.Findings;

@@ -7,7 +7,7 @@ import io.gantry.common.doctor.Finding;
 import io.gantry.common.doctor.HostCheck;
 import io.gantry.common.doctor.TcpProbes;
 import io.gantry.common.http.CaBundle;
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.launcher.client.ApiClient;
 import io.gantry.launcher.client.Credentials;

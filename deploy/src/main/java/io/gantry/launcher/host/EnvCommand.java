@@ -1,7 +1,7 @@
 package io.gantry.launcher.host;
 
 import io.gantry.common.config.Settings;
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.HostFiles;

@@ -2,7 +2,7 @@ package io.gantry.launcher.host;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.config.TextFile;
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.HostFiles;

@@ -1,6 +1,6 @@
 package io.gantry.launcher.host;
 
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.JoinToken;

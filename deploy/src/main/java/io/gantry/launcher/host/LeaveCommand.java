@@ -1,6 +1,6 @@
 package io.gantry.launcher.host;
 
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.JoinToken;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.Membership;

@@ -2,7 +2,7 @@ package io.gantry.launcher.host;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.disk.PrivateDirectory;
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.TlsMode;
 import io.gantry.launcher.client.Credentials;

@@ -1,7 +1,7 @@
 package io.gantry.launcher.local;
 
 import io.gantry.common.config.Settings;
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.worker.WorkerConfig;
 import java.nio.file.Path;
 import java.util.List;

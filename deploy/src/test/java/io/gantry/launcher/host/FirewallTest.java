@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.config.Settings;
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.text.Failure;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
 import io.gantry.control.ControlPlane;
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.JoinToken;
 import io.gantry.control.kernel.tls.TlsFiles;

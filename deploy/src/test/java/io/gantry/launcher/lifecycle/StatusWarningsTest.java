@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
 import io.gantry.control.ControlPlane;
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.StatusPages;

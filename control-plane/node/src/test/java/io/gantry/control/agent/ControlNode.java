@@ -2,13 +2,13 @@ package io.gantry.control.agent;
 
 import io.gantry.common.net.TestPorts;
 import io.gantry.control.ControlPlane;
-import io.gantry.control.ControlPlaneConfig;
-import io.gantry.control.ControlPlaneConfig.Auth;
-import io.gantry.control.LimitsConfig;
-import io.gantry.control.PrometheusConfig;
-import io.gantry.control.StorageConfig;
-import io.gantry.control.TlsConfig;
 import io.gantry.control.admin.Peer;
+import io.gantry.control.config.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig.Auth;
+import io.gantry.control.config.LimitsConfig;
+import io.gantry.control.config.PrometheusConfig;
+import io.gantry.control.config.StorageConfig;
+import io.gantry.control.config.TlsConfig;
 import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.machines.MachinesConfig;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
@@ -108,12 +108,12 @@ final class ControlNode implements AutoCloseable {
                         key,
                         Duration.ofHours(1),
                         url.toString(),
-                        ControlPlaneConfig.Losses.USUAL,
+                        ControlPlaneConfig.Losses.DEFAULT,
                         List.of(),
                         0,
                         Map.of(),
                         Throttling.OFF,
-                        ControlPlaneConfig.Records.USUAL,
+                        ControlPlaneConfig.Records.DEFAULT,
                         StorageConfig.DEFAULT,
                         LimitsConfig.DEFAULT,
                         PrometheusConfig.NONE,

@@ -2,7 +2,7 @@ package io.gantry.control.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.ControlPlaneConfig.Auth;
+import io.gantry.control.config.ControlPlaneConfig.Auth;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

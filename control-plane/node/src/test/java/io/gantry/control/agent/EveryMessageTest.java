@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.gantry.control.ControlPlaneConfig.Auth;
+import io.gantry.control.config.ControlPlaneConfig.Auth;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.gantry.control.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gantry.control.ControlPlaneConfig.Auth;
+import io.gantry.control.config.ControlPlaneConfig.Auth;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;

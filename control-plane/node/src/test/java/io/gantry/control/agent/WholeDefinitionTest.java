@@ -2,7 +2,7 @@ package io.gantry.control.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.ControlPlaneConfig.Auth;
+import io.gantry.control.config.ControlPlaneConfig.Auth;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.wire.SigV4Signer;
 import io.gantry.control.ControlPlane;
-import io.gantry.control.ControlPlaneConfig;
+import io.gantry.control.config.ControlPlaneConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.wire.Fuzzer;
 import io.gantry.common.wire.Fuzzing;
-import io.gantry.control.StoredItems;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.ServiceEvents;
