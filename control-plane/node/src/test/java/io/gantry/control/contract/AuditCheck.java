@@ -78,12 +78,25 @@ final class AuditCheck {
                 });
         if (Models.texts(Models.tree(trial.call.request()))
                 .anyMatch(text -> trial.contract.secrets.stream().anyMatch(text::contains))) {
-            trial.verify(
-                    "token.secret",
-                    () ->
-                            assertThat(answer.diff().addedTokens())
-                                    .as("tokens with a hash of a secret")
-                                    .noneMatch(StateDiff::isHashed));
+            if (answer.diff().addedTokens().stream().anyMatch(StateDiff::isHashed)) {
+                trial.check("token.secret", () -> assertTokenIgnoresSecrets(trial));
+            }
         }
+    }
+
+    private static void assertTokenIgnoresSecrets(Trial trial) {
+        Sandbox.Sender sender = Sandbox.OWNER.withHeader("amz-sdk-invocation-id", "repeated");
+        trial.send(sender, trial.call).assertSucceeded();
+        Call other =
+                trial.call.mapTexts(
+                        text ->
+                                trial.contract.secrets.stream()
+                                        .reduce(
+                                                text,
+                                                (changed, secret) ->
+                                                        changed.replace(secret, secret + "x")));
+        assertThat(trial.send(sender, other).assertSucceeded().diff().addedTokens())
+                .as("tokens with a hash of a secret")
+                .isEmpty();
     }
 }

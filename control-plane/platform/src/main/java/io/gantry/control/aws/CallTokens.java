@@ -2,6 +2,7 @@ package io.gantry.control.aws;
 
 import io.gantry.common.wire.Caller;
 import io.gantry.control.kernel.state.Token;
+import java.nio.charset.StandardCharsets;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -37,7 +38,16 @@ public final class CallTokens {
                 || id.chars().anyMatch(c -> c < 33 || c > 126)) {
             return null;
         }
-        return new Token(
-                "call/" + operation + '/' + caller.identity().accessKey(), value.apply(id));
+        return token(operation, caller, value.apply(id));
+    }
+
+    /** The token of all calls with this content, which includes a client token and no secret. */
+    public static Token ofContent(String operation, Caller caller, String content) {
+        return token(
+                operation, caller, JsonForm.fingerprint(content.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static Token token(String operation, Caller caller, String value) {
+        return new Token("call/" + operation + '/' + caller.identity().accessKey(), value);
     }
 }

@@ -26,9 +26,13 @@ public final class JsonForm {
 
     /** Equal for equal requests only. */
     public static String fingerprint(SdkPojo request) {
+        return fingerprint(of(request));
+    }
+
+    static String fingerprint(byte[] content) {
         try {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            return HexFormat.of().formatHex(sha.digest(of(request)));
+            return HexFormat.of().formatHex(sha.digest(content));
         } catch (NoSuchAlgorithmException impossible) {
             throw new AssertionError("every Java has SHA-256", impossible);
         }

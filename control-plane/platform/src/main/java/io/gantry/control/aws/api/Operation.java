@@ -42,6 +42,7 @@ public final class Operation<Q extends SdkPojo> {
     private final List<Consumer<Q>> validators = new ArrayList<>();
     private String action;
     private Level level;
+    private @Nullable String clientToken;
     private boolean hashed = true;
     private boolean authorizedByHandler;
 
@@ -175,6 +176,12 @@ public final class Operation<Q extends SdkPojo> {
         return this;
     }
 
+    /** Equal requests that set this member take effect once, for as long as retries do. */
+    public Operation<Q> idempotentBy(String member) {
+        clientToken = member;
+        return this;
+    }
+
     /** Rejects members that would promise what does not happen, unless they are empty or false. */
     public Operation<Q> rejects(String... paths) {
         members.add(MemberRules.REJECTED, paths);
@@ -249,8 +256,14 @@ public final class Operation<Q extends SdkPojo> {
     }
 
     /** Tokens are stored, so their text must not change. */
-    @Nullable Token callToken(Caller caller, Q request) {
+    @Nullable Token callToken(Caller caller, Q request, int featureLevel) {
         String scope = service.protocol().signingName() + ':' + type.getSimpleName();
+        // Below level 3, a retry may reach a node that knows only invocation ids.
+        if (clientToken != null
+                && featureLevel >= 3
+                && !RequestMembers.text(request, clientToken).isEmpty()) {
+            return CallTokens.ofContent(scope, caller, service.redaction().of(request).toString());
+        }
         return hashed
                 ? CallTokens.of(scope, caller, request)
                 : CallTokens.ofSensitive(scope, caller);

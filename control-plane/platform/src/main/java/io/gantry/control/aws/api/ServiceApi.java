@@ -7,12 +7,12 @@ import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestContexts;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Token;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -26,7 +26,7 @@ public final class ServiceApi {
     private final @Nullable RequestContexts contexts;
     private final Map<Class<?>, Operation<?>> operations = new LinkedHashMap<>();
     private final Map<ApiResource<?>, TagCalls<?>> tagCalls = new LinkedHashMap<>();
-    private final Set<Map.Entry<Class<?>, String>> redacted = new HashSet<>();
+    private final Redaction redaction = new Redaction();
     private Function<String, ? extends RuntimeException> unsupported =
             unsupportedAs(ErrorType.VALIDATION);
 
@@ -66,7 +66,7 @@ public final class ServiceApi {
 
     /** Hides members of a structure in the audit log, in all requests and responses. */
     public ServiceApi redacts(Class<? extends SdkPojo> structure, String... members) {
-        Stream.of(members).forEach(member -> redacted.add(Map.entry(structure, member)));
+        Stream.of(members).forEach(member -> redaction.add(structure, member));
         return this;
     }
 
@@ -89,13 +89,12 @@ public final class ServiceApi {
                 type,
                 declare(
                         operation,
-                        (caller, request) ->
-                                handler.apply(
-                                        open.writing(
-                                                caller,
-                                                open.regionOf(caller),
-                                                operation.callToken(caller, request)),
-                                        request)));
+                        (caller, request) -> {
+                            AccountRegion region = open.regionOf(caller);
+                            int level = open.node().replica().state().level();
+                            Token call = operation.callToken(caller, request, level);
+                            return handler.apply(open.writing(caller, region, call), request);
+                        }));
         return operation;
     }
 
@@ -177,8 +176,8 @@ public final class ServiceApi {
         return tagCalls.values();
     }
 
-    Set<Map.Entry<Class<?>, String>> redacted() {
-        return redacted;
+    Redaction redaction() {
+        return redaction;
     }
 
     Function<String, ? extends RuntimeException> unsupported() {

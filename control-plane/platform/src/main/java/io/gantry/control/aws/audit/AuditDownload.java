@@ -2,6 +2,8 @@ package io.gantry.control.aws.audit;
 
 import io.gantry.common.config.Amount;
 import io.gantry.common.time.Clock;
+import io.gantry.control.aws.api.Redaction;
+import io.gantry.control.aws.core.Content;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.operator.OperatorRefused;
 import java.io.BufferedOutputStream;

@@ -5,12 +5,10 @@ import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Identity;
-import io.gantry.common.wire.Json;
-import io.gantry.common.wire.Shape;
+import io.gantry.control.aws.api.Redaction;
 import io.gantry.control.aws.audit.Audited.Problem;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.operator.OperatorDownload;
-import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,8 +18,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -32,7 +28,6 @@ public final class AuditLog implements AutoCloseable {
     /** CloudTrail also omits parameters above 100 KB. */
     private static final int MAX_CONTENT_BYTES = 100 << 10;
 
-    private static final JsonFactory FACTORY = new JsonFactory();
     private static final List<String> READING =
             List.of("Describe", "List", "Get", "Head", "Discover", "Filter");
 
@@ -171,16 +166,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     private static @Nullable JsonNode json(@Nullable SdkPojo value) {
-        if (value == null) {
-            return null;
-        }
-        var bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = FACTORY.createGenerator(Json.ISO_TIMES, bytes)) {
-            Json.write(out, value);
-        }
-        JsonNode json = JsonMapper.shared().readTree(bytes.toByteArray());
-        Redaction.apply(Shape.Structure.of(value.getClass()), json);
-        return json;
+        return value == null ? null : new Redaction().of(value);
     }
 
     private static @Nullable JsonNode json(byte[] text) {

@@ -4,6 +4,7 @@ import io.gantry.common.model.Arn;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.KeyOwner;
+import io.gantry.control.aws.api.Redaction;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -68,7 +68,9 @@ public record ScheduleApi(TargetValidator validator) {
     public void declare(ServiceApi service) {
         withTarget(service.write(CreateScheduleRequest.class, this::create).creates(SCHEDULE));
         withTarget(service.write(UpdateScheduleRequest.class, this::update).on(SCHEDULE));
-        service.writeVoid(DeleteScheduleRequest.class, SCHEDULE::delete).on(SCHEDULE);
+        service.writeVoid(DeleteScheduleRequest.class, SCHEDULE::delete)
+                .on(SCHEDULE)
+                .idempotentBy("ClientToken");
         service.read(GetScheduleRequest.class, ScheduleApi::get).on(SCHEDULE);
         service.read(ListSchedulesRequest.class, ScheduleApi::list);
     }
@@ -77,6 +79,7 @@ public record ScheduleApi(TargetValidator validator) {
         operation
                 .passesRoles("scheduler.amazonaws.com")
                 .sensitive(Target.class, "Input")
+                .idempotentBy("ClientToken")
                 .rejects("KmsKeyArn");
     }
 

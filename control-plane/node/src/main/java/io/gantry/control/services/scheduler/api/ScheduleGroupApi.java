@@ -42,8 +42,12 @@ public final class ScheduleGroupApi {
     private ScheduleGroupApi() {}
 
     public static void declare(ServiceApi service) {
-        service.write(CreateScheduleGroupRequest.class, ScheduleGroupApi::create).creates(GROUP);
-        service.writeVoid(DeleteScheduleGroupRequest.class, ScheduleGroupApi::delete).on(GROUP);
+        service.write(CreateScheduleGroupRequest.class, ScheduleGroupApi::create)
+                .creates(GROUP)
+                .idempotentBy("ClientToken");
+        service.writeVoid(DeleteScheduleGroupRequest.class, ScheduleGroupApi::delete)
+                .on(GROUP)
+                .idempotentBy("ClientToken");
         service.read(GetScheduleGroupRequest.class, ScheduleGroupApi::get).on(GROUP);
         service.read(ListScheduleGroupsRequest.class, ScheduleGroupApi::list);
         service.tagOperations(

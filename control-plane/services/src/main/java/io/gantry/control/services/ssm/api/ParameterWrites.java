@@ -215,17 +215,20 @@ public final class ParameterWrites {
 
     private static UnlabelParameterVersionResponse unlabel(
             RequestContext context, UnlabelParameterVersionRequest request) {
-        var parameters = context.resources(PARAMETERS);
         String id = idOf(request.name());
-        StoredParameter before = parameters.get(id).model();
+        // This write changes nothing. A retry gets its reply, and so learns which labels there
+        // were.
+        StoredParameter before =
+                context.part("before").resources(PARAMETERS).update(id, row -> row).model();
         long version = versionNumber(before, request.parameterVersion());
-        parameters.update(
-                id,
-                row -> {
-                    var labels = new TreeMap<>(row.model().labels());
-                    request.labels().forEach(label -> labels.remove(label, version));
-                    return row.withModel(row.model().withLabels(labels));
-                });
+        context.resources(PARAMETERS)
+                .update(
+                        id,
+                        row -> {
+                            var labels = new TreeMap<>(row.model().labels());
+                            request.labels().forEach(label -> labels.remove(label, version));
+                            return row.withModel(row.model().withLabels(labels));
+                        });
         List<String> had = before.labelsOf(version);
         return UnlabelParameterVersionResponse.builder()
                 .removedLabels(request.labels().stream().filter(had::contains).toList())

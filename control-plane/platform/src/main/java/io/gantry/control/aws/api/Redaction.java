@@ -1,9 +1,14 @@
-package io.gantry.control.aws.audit;
+package io.gantry.control.aws.api;
 
+import io.gantry.common.wire.Json;
 import io.gantry.common.wire.Shape;
 import io.gantry.control.operator.SensitiveCall;
+import java.io.ByteArrayOutputStream;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudformation.model.CreateChangeSetRequest;
 import software.amazon.awssdk.services.cloudformation.model.CreateStackRequest;
 import software.amazon.awssdk.services.cloudformation.model.GetTemplateResponse;
@@ -27,12 +32,16 @@ import software.amazon.awssdk.services.sns.model.SubscribeRequest;
 import software.amazon.awssdk.services.ssm.model.ResumeSessionResponse;
 import software.amazon.awssdk.services.ssm.model.StartSessionResponse;
 import software.amazon.awssdk.services.sts.model.Credentials;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Replaces secrets in the JSON of model objects. */
-final class Redaction {
-    static final String HIDDEN = SensitiveCall.HIDDEN;
+public final class Redaction {
+    public static final String HIDDEN = SensitiveCall.HIDDEN;
+    private static final JsonFactory FACTORY = new JsonFactory();
 
     /** Members that carry secrets whatever the model says. Names of variables and options stay. */
     private static final Map<Class<?>, String> BY_TYPE =
@@ -63,10 +72,30 @@ final class Redaction {
                     Map.entry(FirelensConfiguration.class, "options"),
                     Map.entry(DockerVolumeConfiguration.class, "driverOpts"));
 
-    private Redaction() {}
+    /** Members that carry secrets whatever the model says. Names of variables and options stay. */
+    private final Set<Map.Entry<Class<?>, String>> declared = new HashSet<>();
+
+    void add(Class<?> structure, String member) {
+        declared.add(Map.entry(structure, member));
+    }
+
+    void addAll(Redaction other) {
+        declared.addAll(other.declared);
+    }
+
+    /** A model as JSON, without its secrets. */
+    public JsonNode of(SdkPojo value) {
+        var bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = FACTORY.createGenerator(Json.ISO_TIMES, bytes)) {
+            Json.write(out, value);
+        }
+        JsonNode json = JsonMapper.shared().readTree(bytes.toByteArray());
+        apply(Shape.Structure.of(value.getClass()), json);
+        return json;
+    }
 
     /** Changes {@code json}, which has the given shape, in place. */
-    static void apply(Shape shape, JsonNode json) {
+    private void apply(Shape shape, JsonNode json) {
         switch (shape) {
             case Shape.Scalar _ -> {}
             case Shape.ListOf list -> json.forEach(each -> apply(list.element(), each));
@@ -81,9 +110,11 @@ final class Redaction {
         }
     }
 
-    private static void apply(Shape.Member member, ObjectNode owner) {
+    private void apply(Shape.Member member, ObjectNode owner) {
         JsonNode value = owner.path(member.name());
-        boolean byType = member.name().equals(BY_TYPE.get(member.owner().type()));
+        boolean byType =
+                declared.contains(Map.entry(member.owner().type(), member.name()))
+                        || member.name().equals(BY_TYPE.get(member.owner().type()));
         if (!byType && !member.isSensitive()) {
             apply(member.shape(), value);
         } else if (byType && value instanceof ObjectNode options) {
@@ -96,7 +127,7 @@ final class Redaction {
     }
 
     /** Returns whether the object has that member. */
-    static boolean hide(JsonNode json, String member) {
+    public static boolean hide(JsonNode json, String member) {
         if (json instanceof ObjectNode object && object.has(member)) {
             object.put(member, HIDDEN);
             return true;
