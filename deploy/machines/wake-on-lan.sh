@@ -1,6 +1,6 @@
 #!/bin/bash
 # An example of a machine-script: powers spare servers on and off.
-# See docs/cluster-autoscaling.md for the contract.
+# See docs/workloads/cluster-autoscaling.md for the contract.
 #
 # POOL has a line "HOST MAC" for each server. Each has Gantry installed and accepts root's SSH key.
 # STATE records which instance has which server. Under systemd, a node can write only below

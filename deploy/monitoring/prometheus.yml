@@ -1,4 +1,4 @@
-# For "gantry up". Elsewhere, change the URLs and add the tokens: see docs/monitoring.md.
+# For "gantry up". Elsewhere, change the URLs and add the tokens: see docs/observability/monitoring.md.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -57,7 +57,7 @@ data-dir: /var/lib/gantry/control-plane
 #dns-domain: gantry.example.com
 
 # Where Auto Scaling groups get machines: exec runs your script, none has no machines. The same on
-# all nodes. See docs/cluster-autoscaling.md.
+# all nodes. See docs/workloads/cluster-autoscaling.md.
 #machine-provider: exec
 #machine-script: /etc/gantry/machine.sh
 #machine-script-timeout: 5m
@@ -92,7 +92,7 @@ data-dir: /var/lib/gantry/control-plane
 #object-store-secret-key: SECRET
 
 # How often the control plane is backed up to the object store (never without object-store), and how
-# long backups are kept. The same on all nodes. See docs/disaster-recovery.md.
+# long backups are kept. The same on all nodes. See docs/operations/disaster-recovery.md.
 #backup-interval: 6h
 #backup-retention: 7d
 

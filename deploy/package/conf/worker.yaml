@@ -78,7 +78,7 @@ credentials-file: /etc/gantry/credentials
 
 # Network mode awsvpc, which Fargate needs: disabled (the default), enforced, emulated, or auto.
 # Other workers reach this one at the tunnel's address and UDP port. Tasks get public addresses
-# from the range. See docs/networking.md.
+# from the range. See docs/networking/networking.md.
 #awsvpc: enforced
 #tunnel-address: 192.168.1.11
 #tunnel-port: 8703

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The example of docs/ecr.md. EcrIT checks that the page shows the part between the markers.
+# The example of docs/storage/ecr.md. EcrIT checks that the page shows the part between the markers.
 set -euo pipefail
 
 # BEGIN

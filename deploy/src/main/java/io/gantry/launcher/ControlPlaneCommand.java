@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         name = "control-plane",
         description = {
             "Run a control plane node in the foreground.",
-            "GANTRY_* environment variables override the file; docs/configuration.md lists the settings."
+            "GANTRY_* environment variables override the file; docs/operations/configuration.md lists the settings."
         })
 final class ControlPlaneCommand implements Callable<Integer> {
 

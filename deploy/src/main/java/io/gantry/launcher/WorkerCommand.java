@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
         name = "worker",
         description = {
             "Run a worker in the foreground.",
-            "GANTRY_* environment variables override the file; docs/configuration.md lists the settings."
+            "GANTRY_* environment variables override the file; docs/operations/configuration.md lists the settings."
         })
 final class WorkerCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", description = "YAML configuration file")

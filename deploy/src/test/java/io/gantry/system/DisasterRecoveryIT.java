@@ -50,7 +50,7 @@ final class DisasterRecoveryIT {
                         .map(part -> part.group(1))
                         .toList();
         assertThat(parts).hasSizeGreaterThan(2);
-        assertThat(Files.readString(Path.of("../docs/disaster-recovery.md")))
+        assertThat(Files.readString(Path.of("../docs/operations/disaster-recovery.md")))
                 .containsSubsequence(parts);
     }
 

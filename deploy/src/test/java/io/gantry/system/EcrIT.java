@@ -52,7 +52,7 @@ final class EcrIT {
     @Test
     void dockerPushesAndTasksPullAlsoWithoutTheNodeOfTheUri() throws Exception {
         String script = Files.readString(CLIENTS.resolve("ecr.sh"));
-        assertThat(Files.readString(Path.of("../docs/ecr.md")))
+        assertThat(Files.readString(Path.of("../docs/storage/ecr.md")))
                 .contains(
                         script.substring(script.indexOf("# BEGIN\n") + 8, script.indexOf("# END")));
         Files.writeString(directory.resolve("status"), "exit 42 # " + UUID.randomUUID());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows "Turn TLS on" of docs/tls.md on three hosts, while a client writes. */
+/** Follows "Turn TLS on" of docs/security/tls.md on three hosts, while a client writes. */
 @Tag("hosts")
 final class EnableTlsIT {
     private static final String DEFINITION =

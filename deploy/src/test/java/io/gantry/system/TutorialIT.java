@@ -18,7 +18,7 @@ import software.amazon.awssdk.services.ec2.Ec2Client;
 /** Runs the tutorial's commands as written, and compares their output with the page's. */
 @Tag("default")
 final class TutorialIT {
-    private static final Path PAGE = Path.of("../docs/tutorial.md");
+    private static final Path PAGE = Path.of("../docs/start/tutorial.md");
     private static final String REGION = "eu-west-2";
     private static final String END_OF_STEP = "--- end of step ---";
     private static final Pattern STEP =

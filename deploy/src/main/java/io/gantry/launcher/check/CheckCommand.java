@@ -74,7 +74,7 @@ public final class CheckCommand implements Callable<Integer> {
                         count(findings, Verdict.RUNS),
                         count(findings, Verdict.STORED),
                         count(findings, Verdict.MISSING),
-                        count(findings, Verdict.MISSING) > 0 ? " See docs/moving.md." : "");
+                        count(findings, Verdict.MISSING) > 0 ? " See docs/start/moving.md." : "");
             }
         }
         out.flush();

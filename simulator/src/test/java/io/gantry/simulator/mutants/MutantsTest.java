@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Each deliberate mistake is noticed by an invariant. Each build tries three that are noticed soon;
  * {@code -Dgantry.mutants=PATTERN} tries those with such names, and {@code -Dgantry.mutants=write}
- * all, which takes half an hour, and writes {@code docs/mutants.md}.
+ * all, which takes half an hour, and writes {@code docs/internals/mutants.md}.
  */
 class MutantsTest {
     private static final String QUICK =
@@ -31,11 +31,11 @@ class MutantsTest {
             """
             # Mutation tests of the simulator
 
-            A mutant is a deliberate bug in Gantry's code. `MutantsTest` applies each one in memory and runs the [simulator](simulation.md) until an invariant
-            fails, which shows that the invariants can detect such bugs. [mutants.txt](../simulator/src/test/resources/io/gantry/simulator/mutants/mutants.txt) has the code changes.
+            A mutant is a deliberate bug in Gantry's code. `MutantsTest` applies each one in memory and runs the [simulator](../operations/simulation.md) until an invariant
+            fails, which shows that the invariants can detect such bugs. [mutants.txt](../../simulator/src/test/resources/io/gantry/simulator/mutants/mutants.txt) has the code changes.
 
             The table gives the scenario, the invariant that failed, the first seed that failed, and the simulated minutes of all seeds up to that failure.
-            `MutantsTest` generates this page; [Simulation](simulation.md#mutation-tests) has the command.
+            `MutantsTest` generates this page; [Simulation](../operations/simulation.md#mutation-tests) has the command.
 
             | mutant | scenario | detected by | seed | minutes |
             |---|---|---|---|---|
@@ -103,7 +103,7 @@ class MutantsTest {
     @AfterAll
     static void write() throws IOException {
         if (WRITE.equals(System.getProperty("gantry.mutants"))) {
-            Files.writeString(Path.of("../docs/mutants.md"), PAGE + ROWS);
+            Files.writeString(Path.of("../docs/internals/mutants.md"), PAGE + ROWS);
         }
     }
 }

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * No member of a request is ignored. Every member that the model of ECS has is acted on, or kept
- * and shown for a reason, or refused by its name; {@code docs/API.md} lists them all. It is made by
+ * and shown for a reason, or refused by its name; {@code docs/start/API.md} lists them all. It is
+ * made by
  *
  * <pre>
  * mvn -pl control-plane/node -am test -Dtest=MembersTest -Dsurefire.failIfNoSpecifiedTests=false \
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * </pre>
  */
 class MembersTest {
-    private static final Path TABLE = Path.of("../../docs/API.md");
+    private static final Path TABLE = Path.of("../../docs/start/API.md");
     private static final Path EXCEPTIONS =
             Path.of("../../deploy/src/main/resources/io/gantry/launcher/check/members.tsv");
     private static final MemberTable MEMBERS = new MemberTable();
