@@ -35,7 +35,7 @@ main() {
     cp -R -- "$distribution/lib" "$distribution/jvm" "$target"
     cp -R -- "$here/bin" "$here/conf" "$here/systemd" "$target"
     cp -- "$repository/LICENSE" "$repository/NOTICE" "$target"
-    cp -- "$repository/deploy/README.md" "$target/README.md"
+    sed 's|](\.\./docs/|](docs/|g' "$repository/deploy/README.md" >"$target/README.md"
     cp -R -- "$repository/docs" "$target/docs"
     mkdir -- "$target/examples"
     cp -R -- "$repository/examples/experiments" "$target/examples"
