@@ -64,6 +64,24 @@ record ScaledService(Api api, String name, String groupArn, URI url) implements 
                 "CreateListener&LoadBalancerArn=%s&Protocol=HTTP&Port=80&DefaultActions.member.1.Type=forward&DefaultActions.member.1.TargetGroupArn=%s"
                         .formatted(balancer, group),
                 "ListenerArn");
+        createService(api, name, subnets, firewall, group);
+        addPolicy(
+                client,
+                name,
+                timing,
+                balancer.substring(balancer.indexOf("/app/") + 1)
+                        + "/"
+                        + group.substring(group.lastIndexOf(':') + 1));
+        String address =
+                client.elb("DescribeLoadBalancers&LoadBalancerArns.member.1=" + balancer, "DNSName")
+                        .getFirst();
+        return new ScaledService(
+                api, name, group, URI.create("http://" + address + "/cgi-bin/work"));
+    }
+
+    private static void createService(
+            Api api, String name, List<String> subnets, String firewall, String group)
+            throws IOException, InterruptedException {
         new Tasks(api)
                 .register(
                         name,
@@ -104,18 +122,6 @@ record ScaledService(Api api, String name, String groupArn, URI url) implements 
                                                         "main",
                                                         "containerPort",
                                                         8080)))));
-        addPolicy(
-                client,
-                name,
-                timing,
-                balancer.substring(balancer.indexOf("/app/") + 1)
-                        + "/"
-                        + group.substring(group.lastIndexOf(':') + 1));
-        String address =
-                client.elb("DescribeLoadBalancers&LoadBalancerArns.member.1=" + balancer, "DNSName")
-                        .getFirst();
-        return new ScaledService(
-                api, name, group, URI.create("http://" + address + "/cgi-bin/work"));
     }
 
     private static void addPolicy(AwsClient client, String name, String timing, String label)

@@ -1,13 +1,12 @@
 package io.gantry.control;
 
-import io.gantry.common.io.Closer;
+import io.gantry.common.time.LoopThread;
 import io.gantry.control.admin.Advise;
 import io.gantry.control.admin.DrainWorker;
 import io.gantry.control.admin.FaultCalls;
 import io.gantry.control.admin.InterruptWorker;
 import io.gantry.control.admin.KeyCalls;
 import io.gantry.control.admin.MemberCalls;
-import io.gantry.control.admin.PeerClient;
 import io.gantry.control.admin.PlanCall;
 import io.gantry.control.admin.RegionalCall;
 import io.gantry.control.admin.RotateRootKey;
@@ -21,20 +20,20 @@ import io.gantry.control.admin.backup.BackupWriter;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.auth.Callers;
-import io.gantry.control.config.ControlPlaneConfig;
-import io.gantry.control.events.EventLog;
 import io.gantry.control.kernel.log.CommandLog;
 import io.gantry.control.kernel.raft.RaftNode;
-import io.gantry.control.metrics.Metrics;
+import io.gantry.control.metrics.Audience;
+import io.gantry.control.metrics.HeadroomReport;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.operator.SensitiveCall;
 import io.gantry.control.peer.EventPeers;
 import io.gantry.control.peer.KeyPeers;
-import io.gantry.control.peer.KeyReplication;
-import io.gantry.control.peer.PeerCalls;
-import io.gantry.control.security.ApiSecurity;
 import io.gantry.control.security.TlsCalls;
+import io.gantry.control.status.FindingCalls;
+import io.gantry.control.status.HeadroomCalls;
+import io.gantry.control.status.NodeHeadroom;
+import io.gantry.control.status.NodeProbes;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -43,16 +42,13 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Creates the operator calls and downloads of a node, by name. */
-record OperatorWiring(
-        ControlPlaneConfig config,
-        RaftNode raft,
-        NodeContext context,
-        PeerCalls peerCalls,
-        List<ServiceModule> modules) {
-    Map<String, OperatorCall> calls(PeerClient client, ApiSecurity security, KeyReplication keys) {
+record OperatorWiring(NodeWiring node, List<ServiceModule> modules) {
+    Map<String, OperatorCall> calls(Audience audience) {
+        RaftNode raft = node.raft;
+        NodeContext context = node.context;
         CommandLog commands = context.commands();
         RandomGenerator random = context.random();
-        var members = new MemberCalls(raft.membership(), client);
+        var members = new MemberCalls(raft.membership(), node.peerClient);
         Map<String, OperatorCall> calls = new HashMap<>(members.byName());
         calls.put("transfer-leadership", new TransferLeadership(raft.handover(), context.clock()));
         calls.put("summary", new RegionalCall(raft, commands, (own, _) -> new Summary(own)));
@@ -80,33 +76,57 @@ record OperatorWiring(
                 new SensitiveCall(
                         new RotateRootKey(raft, commands, random),
                         Set.of("id", "replacedId", "graceSeconds")));
-        calls.putAll(TlsCalls.byName(config, raft, members, security, peerCalls));
-        calls.put(KeyPeers.CALL, new SensitiveCall(peerCalls.restrictCall(keys), Set.of()));
+        calls.putAll(TlsCalls.byName(node.config, raft, members, node.security, node.peerCalls));
+        calls.put(
+                KeyPeers.CALL, new SensitiveCall(node.peerCalls.restrictCall(node.keys), Set.of()));
+        calls.putAll(node.joinCalls.byName());
+        var headroom =
+                new HeadroomReport(
+                        context,
+                        modules,
+                        new NodeHeadroom(node.config, node.commands, node.security, node.clock));
+        node.metrics.headroom(headroom, audience);
+        calls.putAll(new HeadroomCalls(headroom, node.peerCalls).byName());
+        var probes =
+                new NodeProbes(
+                        node::members, raft::state, node.closer.on(new LoopThread("probes")));
+        calls.putAll(
+                new FindingCalls(
+                                node.config.node(),
+                                raft,
+                                node.peerCalls,
+                                probes,
+                                node.logic.ecs().telemetry().reports(),
+                                node.clock)
+                        .byName());
         return calls;
     }
 
     /** Also opens the event log and starts scheduled backups. */
-    Map<String, OperatorDownload> downloads(EventLog events, Metrics metrics, Closer closer)
-            throws IOException {
+    Map<String, OperatorDownload> downloads() throws IOException {
         Map<String, OperatorDownload> downloads =
                 new HashMap<>(
-                        events.open(
-                                config.dataDirectory().resolve("events"),
-                                config.records().eventRetention(),
-                                config.records().eventSpace(),
-                                caller -> Callers.realm(raft.state(), caller),
-                                new EventPeers(peerCalls)));
+                        node.events.open(
+                                node.config.dataDirectory().resolve("events"),
+                                node.config.records().eventRetention(),
+                                node.config.records().eventSpace(),
+                                caller -> Callers.realm(node.raft.state(), caller),
+                                new EventPeers(node.peerCalls)));
         downloads.computeIfPresent(
-                EventPeers.CALL, (_, copies) -> peerCalls.restrictDownload(copies));
-        downloads.put("snapshot", closer.on(new SaveSnapshot(raft, context.clock())));
+                EventPeers.CALL, (_, copies) -> node.peerCalls.restrictDownload(copies));
+        downloads.put(
+                "snapshot", node.closer.on(new SaveSnapshot(node.raft, node.context.clock())));
         var backups =
                 new BackupScheduler(
                         new BackupWriter(
-                                context, raft::snapshot, state -> Modules.blobs(modules, state)),
-                        config.storage().backups());
-        closer.on(backups).start();
-        metrics.gauges(backups.gauges());
+                                node.context,
+                                node.raft::snapshot,
+                                state -> Modules.blobs(modules, state)),
+                        node.config.storage().backups());
+        node.closer.on(backups).start();
+        node.metrics.gauges(backups.gauges());
         downloads.put("create-backup", backups);
+        downloads.putAll(node.storage.downloads());
         return downloads;
     }
 }

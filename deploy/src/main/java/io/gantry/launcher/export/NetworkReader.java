@@ -111,7 +111,6 @@ final class NetworkReader {
                                                 .enableDnsHostnames()
                                                 .value())
                                 .with("Tags", graph.tags(vpc.tags())));
-        Struct member = Struct.EMPTY.with("VpcId", resource.reference(Attribute.ID));
         if (vpc.cidrBlockAssociationSet().size() > 1
                 || !vpc.ipv6CidrBlockAssociationSet().isEmpty()) {
             graph.omit("the secondary and IPv6 address ranges of " + id);
@@ -128,6 +127,23 @@ final class NetworkReader {
                             .link("VpcId", this::vpc)
                             .with("Tags", graph.tags(subnet.tags())));
         }
+        readGateways(id, resource);
+        List<RouteTable> tables =
+                ec2.describeRouteTablesPaginator(r -> r.filters(inVpc)).routeTables().stream()
+                        .toList();
+        tables.forEach(
+                table -> table.associations().forEach(each -> subnets.remove(each.subnetId())));
+        tables.forEach(table -> read(table, resource, subnets));
+        ec2.describeVpcEndpoints(r -> r.filters(inVpc))
+                .vpcEndpoints()
+                .forEach(endpoint -> graph.omit("VPC endpoint " + endpoint.vpcEndpointId()));
+        ec2.describeNetworkAcls(r -> r.filters(inVpc)).networkAcls().stream()
+                .filter(acl -> !acl.isDefault())
+                .forEach(acl -> graph.omit("network ACL " + acl.networkAclId()));
+    }
+
+    private void readGateways(String id, Resource vpc) {
+        Struct member = Struct.EMPTY.with("VpcId", vpc.reference(Attribute.ID));
         for (InternetGateway gateway :
                 ec2.describeInternetGateways(r -> r.filters(filter("attachment.vpc-id", id)))
                         .internetGateways()) {
@@ -146,7 +162,10 @@ final class NetworkReader {
         }
         for (NatGateway gateway :
                 ec2.describeNatGatewaysPaginator(
-                                r -> r.filter(inVpc, filter("state", "pending", "available")))
+                                r ->
+                                        r.filter(
+                                                filter("vpc-id", id),
+                                                filter("state", "pending", "available")))
                         .natGateways()) {
             graph.add(
                     Kind.NAT_GATEWAY,
@@ -166,18 +185,6 @@ final class NetworkReader {
                             .with("Tags", graph.tags(gateway.tags())),
                     attachments);
         }
-        List<RouteTable> tables =
-                ec2.describeRouteTablesPaginator(r -> r.filters(inVpc)).routeTables().stream()
-                        .toList();
-        tables.forEach(
-                table -> table.associations().forEach(each -> subnets.remove(each.subnetId())));
-        tables.forEach(table -> read(table, resource, subnets));
-        ec2.describeVpcEndpoints(r -> r.filters(inVpc))
-                .vpcEndpoints()
-                .forEach(endpoint -> graph.omit("VPC endpoint " + endpoint.vpcEndpointId()));
-        ec2.describeNetworkAcls(r -> r.filters(inVpc)).networkAcls().stream()
-                .filter(acl -> !acl.isDefault())
-                .forEach(acl -> graph.omit("network ACL " + acl.networkAclId()));
     }
 
     private void read(RouteTable table, Resource vpc, Set<String> unassociatedSubnets) {

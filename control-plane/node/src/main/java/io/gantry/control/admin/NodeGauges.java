@@ -10,6 +10,7 @@ import io.gantry.control.services.ecs.agent.Sessions;
 import io.gantry.control.services.logs.core.LogsState;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** How this node's log and connections do, for the metrics. */
 public final class NodeGauges {
@@ -20,6 +21,12 @@ public final class NodeGauges {
 
     public static List<Gauge> of(
             RaftNode raft, Sessions sessions, LiveStore live, NodeContext.Storage storage) {
+        return Stream.of(replication(raft, sessions, live), storage(raft, storage))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Gauge> replication(RaftNode raft, Sessions sessions, LiveStore live) {
         return List.of(
                 raft(raft, "gantry_raft_term", "Current term.", RaftStats::term),
                 raft(
@@ -42,6 +49,45 @@ public final class NodeGauges {
                         "gantry_raft_snapshot_index",
                         "Last entry in a snapshot.",
                         RaftStats::snapshotIndex),
+                new Gauge(
+                        "gantry_feature_level",
+                        "Feature level of the installation.",
+                        () -> raft.state().level()),
+                raft(
+                        raft,
+                        "gantry_raft_queued_commands",
+                        "Commands that wait on this node.",
+                        RaftStats::queuedCommands),
+                raft(
+                        raft,
+                        "gantry_raft_entries_applied_total",
+                        "Entries applied since the node started.",
+                        RaftStats::entriesApplied),
+                raft(
+                        raft,
+                        "gantry_raft_commands_applied_total",
+                        "Commands applied since the node started.",
+                        RaftStats::commandsApplied),
+                raft(
+                        raft,
+                        "gantry_raft_apply_seconds_total",
+                        "Time spent applying entries.",
+                        stats -> stats.applyNanos() / NANOS_PER_SECOND),
+                new Gauge(
+                        "gantry_worker_connections",
+                        "Agents connected to this node.",
+                        sessions::connections),
+                new Gauge("gantry_live_nodes", "Nodes that share the live store.", live::nodes),
+                new Gauge(
+                        "gantry_clock_ahead_seconds",
+                        "How far the log's time is ahead of this node's clock.",
+                        () ->
+                                Math.max(0, raft.state().nowMillis() - System.currentTimeMillis())
+                                        / 1000.0));
+    }
+
+    private static List<Gauge> storage(RaftNode raft, NodeContext.Storage storage) {
+        return List.of(
                 snapshot(
                         raft,
                         "gantry_snapshot_age_seconds",
@@ -81,42 +127,7 @@ public final class NodeGauges {
                 new Gauge(
                         "gantry_object_quota_bytes",
                         "The most that images, S3 objects and volume snapshots may take.",
-                        storage.limits()::quotaBytes),
-                new Gauge(
-                        "gantry_feature_level",
-                        "Feature level of the installation.",
-                        () -> raft.state().level()),
-                raft(
-                        raft,
-                        "gantry_raft_queued_commands",
-                        "Commands that wait on this node.",
-                        RaftStats::queuedCommands),
-                raft(
-                        raft,
-                        "gantry_raft_entries_applied_total",
-                        "Entries applied since the node started.",
-                        RaftStats::entriesApplied),
-                raft(
-                        raft,
-                        "gantry_raft_commands_applied_total",
-                        "Commands applied since the node started.",
-                        RaftStats::commandsApplied),
-                raft(
-                        raft,
-                        "gantry_raft_apply_seconds_total",
-                        "Time spent applying entries.",
-                        stats -> stats.applyNanos() / NANOS_PER_SECOND),
-                new Gauge(
-                        "gantry_worker_connections",
-                        "Agents connected to this node.",
-                        sessions::connections),
-                new Gauge("gantry_live_nodes", "Nodes that share the live store.", live::nodes),
-                new Gauge(
-                        "gantry_clock_ahead_seconds",
-                        "How far the log's time is ahead of this node's clock.",
-                        () ->
-                                Math.max(0, raft.state().nowMillis() - System.currentTimeMillis())
-                                        / 1000.0));
+                        storage.limits()::quotaBytes));
     }
 
     private static double age(SnapshotStats stats) {

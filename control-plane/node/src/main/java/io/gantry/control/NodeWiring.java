@@ -1,0 +1,222 @@
+package io.gantry.control;
+
+import io.gantry.common.io.Closer;
+import io.gantry.common.model.IdSource;
+import io.gantry.common.time.Clock;
+import io.gantry.common.time.LoopThread;
+import io.gantry.common.time.Waiting;
+import io.gantry.control.NodeLogic.Choices;
+import io.gantry.control.admin.JoinCalls;
+import io.gantry.control.admin.NodeGauges;
+import io.gantry.control.admin.Peer;
+import io.gantry.control.admin.PeerClient;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.metric.Prometheus;
+import io.gantry.control.config.ControlPlaneConfig;
+import io.gantry.control.config.PrometheusConfig;
+import io.gantry.control.events.EventLog;
+import io.gantry.control.http.OutboundClient;
+import io.gantry.control.kernel.budget.StateBudget;
+import io.gantry.control.kernel.raft.RaftConfig;
+import io.gantry.control.kernel.raft.RaftNode;
+import io.gantry.control.kernel.raft.codec.Release;
+import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.live.HazelcastLiveStore;
+import io.gantry.control.machines.ProgramProvider;
+import io.gantry.control.metrics.Metrics;
+import io.gantry.control.peer.KeyReplication;
+import io.gantry.control.peer.PeerCalls;
+import io.gantry.control.security.ApiSecurity;
+import io.gantry.control.security.NodeTlsLoader;
+import io.gantry.control.security.RootCredentials;
+import io.gantry.control.security.RootKeyPublisher;
+import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.ecs.api.common.Endpoints;
+import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.ecs.controller.HttpWebhooks;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.logs.controller.LogMaintenance;
+import io.gantry.control.services.logs.core.LogsState;
+import io.gantry.control.startup.GroupDiscovery;
+import io.gantry.control.startup.LiveMembers;
+import io.gantry.control.startup.NodeStorage;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Starts what is behind a node's API: the log, the live store, storage and the services. */
+final class NodeWiring {
+    final Clock clock = Clock.system();
+    final ControlPlaneConfig config;
+    final Closer closer;
+    final ApiSecurity security;
+    final EventLog events;
+    final RaftNode raft;
+    final HazelcastLiveStore live;
+    final Metrics metrics;
+    final StateBudget commands;
+    final OutboundClient outbound;
+    final PeerClient peerClient;
+    final PeerCalls peerCalls;
+    final NodeStorage storage;
+    final KeyReplication keys;
+    final NodeContext context;
+    final JoinCalls joinCalls;
+    final NodeLogic logic;
+
+    NodeWiring(ControlPlaneConfig config, Closer closer) throws IOException {
+        this.config = config;
+        this.closer = closer;
+        RandomGenerator random = new SecureRandom();
+
+        NodeTls tls = NodeTlsLoader.load(config, clock);
+        security = ApiSecurity.start(config.tls(), tls, closer);
+        UUID joins =
+                new GroupDiscovery(config, security)
+                        .group(RaftNode.groupOf(config.dataDirectory()));
+        // Closed after the log, so that it has seen all that was applied.
+        events = closer.on(new EventLog(clock));
+
+        raft = closer.on(RaftNode.start(raftConfig(joins), events.witness(), tls));
+        live = startLiveStore(tls);
+        RootKeyPublisher.start(raft, new RootCredentials(config.rootCredentials()));
+
+        LoopThread leaderLoop = closer.on(new LoopThread("leader"));
+        LoopThread patrolLoop = closer.on(new LoopThread("patrol"));
+        LoopThread sessionLoop = closer.on(new LoopThread("sessions"));
+        metrics = new Metrics();
+        commands =
+                new StateBudget(
+                        metrics.metered(raft, clock),
+                        raft::state,
+                        config.limits().stateBudgetBytes(),
+                        Set.of(LogsState.STREAMS.name(), LogsState.SEGMENTS.name(), "logs.usage"));
+        closer.on(commands.startMeasuring());
+        outbound = closer.on(new OutboundClient(config.limits().outbound(), this::ports));
+        peerClient = closer.on(new PeerClient(tls, config.tls().statusToken()));
+        peerCalls = new PeerCalls(raft, this::members, config.node(), peerClient);
+        storage = NodeStorage.open(config, peerCalls, closer);
+        keys = closer.on(new KeyReplication(raft, peerCalls, config.dataDirectory()));
+        context =
+                new NodeContext(
+                        config.node(),
+                        commands,
+                        raft,
+                        live,
+                        clock,
+                        new IdSource(clock, random),
+                        random,
+                        new NodeContext.Loops(leaderLoop, patrolLoop, sessionLoop),
+                        Waiting.BLOCKING,
+                        storage.storage(),
+                        keys.keyring());
+        bindPrometheus();
+        closer.on(new LogMaintenance(context)).start();
+        joinCalls =
+                new JoinCalls(
+                        raft,
+                        commands,
+                        raft.membership(),
+                        tls,
+                        config.tls().statusToken(),
+                        clock,
+                        random);
+        logic = NodeLogic.start(context, raft.clock(), raft::commonLevel, choices());
+        metrics.state(() -> ClusterState.of(raft.state()));
+        metrics.gauges(NodeGauges.of(raft, logic.ecs().sessions(), live, context.storage()));
+    }
+
+    List<Peer> members() {
+        return Peer.allOf(raft.membership());
+    }
+
+    private HazelcastLiveStore startLiveStore(NodeTls tls) {
+        Peer self = config.self();
+        List<String> addresses = LiveMembers.of(config, members());
+        var store = HazelcastLiveStore.of("gantry", self.host(), self.livePort(), addresses, tls);
+        raft.addMembersListener(
+                peers ->
+                        store.members(
+                                LiveMembers.of(config, peers.stream().map(Peer::of).toList())));
+        return closer.on(store);
+    }
+
+    private void bindPrometheus() {
+        // The operator chose this address, so the rules for users' addresses do not apply.
+        var prometheus = closer.on(new OutboundClient(PrometheusConfig.OUTBOUND, List::of));
+        context.metrics()
+                .bind(
+                        new Prometheus(
+                                config.prometheus().url(),
+                                config.prometheus().accounts(),
+                                prometheus::post));
+    }
+
+    private Choices choices() {
+        var credentials = new RootCredentials(config.rootCredentials());
+        return new Choices(
+                () ->
+                        new InstallationIdentity(
+                                config.region(), config.account(), credentials.readOrGenerate()),
+                config.policy(),
+                new EcsModule.Settings(
+                        endpoints(config.publicUrl()),
+                        new HttpWebhooks(outbound),
+                        new HookTargets(config.functions()),
+                        config.iam() == ControlPlaneConfig.Iam.STRICT,
+                        ProgramProvider.of(config.machines(), joinCalls)),
+                address -> outbound.get(address, Duration.ofSeconds(5)),
+                security.tls(),
+                config.dnsDomain(),
+                config.scalingTiming());
+    }
+
+    /** The API, Raft and live-store ports of all members. */
+    private List<InetSocketAddress> ports() {
+        return members().stream()
+                .flatMap(
+                        peer ->
+                                IntStream.rangeClosed(peer.basePort(), peer.livePort())
+                                        .mapToObj(
+                                                port ->
+                                                        InetSocketAddress.createUnresolved(
+                                                                peer.host(), port)))
+                .toList();
+    }
+
+    private RaftConfig raftConfig(@Nullable UUID joins) {
+        return new RaftConfig(
+                config.node(),
+                config.peers().stream().map(Peer::raft).toList(),
+                config.listen(),
+                config.dataDirectory(),
+                config.raftTiming(),
+                RaftConfig.Limits.USUAL.withFreeBytes(config.minFreeSpace()),
+                Clock.system(),
+                joins,
+                Release.OWN);
+    }
+
+    private static Endpoints endpoints(String publicUrl) {
+        String base = publicUrl.endsWith("/") ? publicUrl : publicUrl + '/';
+        return new Endpoints() {
+            @Override
+            public String agents() {
+                return base + "acs/";
+            }
+
+            @Override
+            public String telemetry() {
+                return base + "tcs/";
+            }
+        };
+    }
+}
