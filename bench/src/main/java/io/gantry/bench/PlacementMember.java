@@ -19,7 +19,7 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.live.HazelcastLiveStore;
 import io.gantry.control.services.ecs.EcsModule;
-import io.gantry.control.services.ecs.agent.Telemetry;
+import io.gantry.control.services.ecs.agent.telemetry.Telemetry;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.ecs.controller.HttpWebhooks;

@@ -23,7 +23,7 @@ import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.services.ecs.agent.AcsEndpoint;
-import io.gantry.control.services.ecs.agent.TcsEndpoint;
+import io.gantry.control.services.ecs.agent.telemetry.TcsEndpoint;
 import io.gantry.control.services.ecs.api.Throttle;
 import io.gantry.control.services.ecs.api.task.SessionApi;
 import io.gantry.control.services.ecs.core.gate.ActionClass;

@@ -5,7 +5,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
 import io.gantry.control.kernel.state.InstallationIdentity;
-import io.gantry.control.services.ecs.agent.Payloads;
+import io.gantry.control.services.ecs.agent.payload.Payloads;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;

@@ -11,7 +11,7 @@ import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.agent.CommandChannels.Channel;
 import io.gantry.control.services.ecs.agent.CommandChannels.Connected;
 import io.gantry.control.services.ecs.agent.Outbound;
-import io.gantry.control.services.ecs.agent.Telemetry.Reporter;
+import io.gantry.control.services.ecs.agent.telemetry.Telemetry.Reporter;
 import io.gantry.control.services.ecs.core.state.Worker.AgentVersion;
 import io.gantry.simulator.net.Stream;
 import io.gantry.simulator.time.Program;

@@ -4,7 +4,7 @@ import io.gantry.common.doctor.CheckReport;
 import io.gantry.common.doctor.Finding;
 import io.gantry.common.doctor.HostCheck;
 import io.gantry.common.model.HostGuarantee;
-import io.gantry.control.services.ecs.agent.ProbePlanner;
+import io.gantry.control.services.ecs.agent.telemetry.ProbePlanner;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.gantry.common.time.Clock;
 import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.ecs.agent.Telemetry;
+import io.gantry.control.services.ecs.agent.telemetry.Telemetry;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Worker;

@@ -9,7 +9,7 @@ import io.gantry.common.time.Timers;
 import io.gantry.control.admin.Peer;
 import io.gantry.control.doctor.Findings;
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.ecs.agent.ProbePlanner;
+import io.gantry.control.services.ecs.agent.telemetry.ProbePlanner;
 import io.gantry.control.services.elb.core.Placement;
 import java.util.List;
 import java.util.function.Supplier;

@@ -14,7 +14,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.tls.CertificateAuthority;
-import io.gantry.control.services.ecs.agent.Telemetry;
+import io.gantry.control.services.ecs.agent.telemetry.Telemetry;
 import io.gantry.control.services.elb.ElbFixture;
 import io.gantry.control.services.elb.core.BalancerAddresses;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import io.gantry.control.TestNode;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.cloudwatch.core.MetricSegments;
-import io.gantry.control.services.ecs.agent.Telemetry.Reporter;
+import io.gantry.control.services.ecs.agent.telemetry.Telemetry.Reporter;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.Task;

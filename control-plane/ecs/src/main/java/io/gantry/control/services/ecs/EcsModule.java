@@ -19,7 +19,7 @@ import io.gantry.control.services.ec2.AddressHeadroom;
 import io.gantry.control.services.ecs.agent.CommandChannels;
 import io.gantry.control.services.ecs.agent.ObservationBatcher;
 import io.gantry.control.services.ecs.agent.Sessions;
-import io.gantry.control.services.ecs.agent.Telemetry;
+import io.gantry.control.services.ecs.agent.telemetry.Telemetry;
 import io.gantry.control.services.ecs.api.EcsApi;
 import io.gantry.control.services.ecs.api.EcsPermissions;
 import io.gantry.control.services.ecs.api.common.ApiContext;

@@ -33,7 +33,7 @@ import software.amazon.awssdk.services.ecs.model.ServerException;
 /**
  * What both kinds of agents' sockets have in common: who may open one, and what refusals look like.
  */
-final class AgentSockets {
+public final class AgentSockets {
     private static final Logger log = LoggerFactory.getLogger(AgentSockets.class);
 
     private final Vertx vertx;
@@ -41,7 +41,7 @@ final class AgentSockets {
     private final Authentication authentication;
     private final ExecutorService virtualThreads;
 
-    AgentSockets(
+    public AgentSockets(
             Vertx vertx,
             Authentication authentication,
             Authorizer authorizer,
@@ -53,7 +53,7 @@ final class AgentSockets {
     }
 
     /** What to do before the upgrade, on a virtual thread; it may block and may refuse. */
-    interface Preparation<T> {
+    public interface Preparation<T> {
         T prepare(HttpServerRequest request, Identity agent);
     }
 
@@ -64,7 +64,7 @@ final class AgentSockets {
      * @param parameter the query parameter that names the container instance
      * @param abandoned called instead of {@code opened} if the agent leaves in the meantime
      */
-    <T> void open(
+    public <T> void open(
             HttpServerRequest request,
             String action,
             String parameter,
@@ -146,7 +146,7 @@ final class AgentSockets {
     }
 
     /** The region and the account that an agent belongs to, if its installation is known. */
-    static CompletableFuture<AccountRegion> namespace(Replica replica, Identity agent) {
+    public static CompletableFuture<AccountRegion> namespace(Replica replica, Identity agent) {
         CompletableFuture<Void> known =
                 replica.state().realm() == null
                         ? replica.catchUp()
@@ -165,7 +165,7 @@ final class AgentSockets {
     }
 
     /** A parameter that must be there. */
-    static String required(HttpServerRequest request, String name) {
+    public static String required(HttpServerRequest request, String name) {
         String value = request.getParam(name);
         if (value == null) {
             throw new UpgradeRefused(400, "BadRequestException", name + " is missing.");
@@ -174,7 +174,7 @@ final class AgentSockets {
     }
 
     /** The worker that an ARN or an id names. */
-    static WorkerId worker(String name) {
+    public static WorkerId worker(String name) {
         WorkerId worker = named(name);
         if (worker == null) {
             throw new UpgradeRefused(
@@ -192,7 +192,7 @@ final class AgentSockets {
     }
 
     /** Hands each text frame on; trouble with the socket only closes it. */
-    static void listen(ServerWebSocket socket, Consumer<String> frames) {
+    public static void listen(ServerWebSocket socket, Consumer<String> frames) {
         socket.textMessageHandler(frames::accept);
         socket.exceptionHandler(
                 failure ->

@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.agent;
 import io.gantry.common.acs.AcsMessage.GantryTaskLeasesMessage;
 import io.gantry.common.acs.AcsMessage.TaskLease;
 import io.gantry.common.model.TaskId;
+import io.gantry.control.services.ecs.agent.payload.Payloads;
 import io.gantry.control.services.ecs.core.command.ConfirmLease;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import io.gantry.control.services.ecs.core.state.Task;

@@ -9,6 +9,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.services.ecs.agent.payload.Payloads;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;

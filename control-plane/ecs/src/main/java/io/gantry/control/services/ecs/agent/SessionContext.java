@@ -9,6 +9,8 @@ import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.acm.CertificateKeys;
+import io.gantry.control.services.ecs.agent.payload.Payloads;
+import io.gantry.control.services.ecs.agent.payload.RoleValidator;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.HashMap;
 import java.util.List;

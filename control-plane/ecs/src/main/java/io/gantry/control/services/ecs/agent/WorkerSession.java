@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Nothing is told twice on one connection, which delivers what it takes or breaks. A new session
  * has told nothing yet, so it says again whatever the agent has not reported back.
  */
-final class WorkerSession {
+public final class WorkerSession {
     /** Agents drop a connection after 60 s without a message. */
     static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
@@ -282,7 +282,7 @@ final class WorkerSession {
         }
     }
 
-    static @Nullable TaskId taskId(String arn) {
+    public static @Nullable TaskId taskId(String arn) {
         Arn parsed = Arn.parse(arn);
         if (parsed == null) {
             return null;

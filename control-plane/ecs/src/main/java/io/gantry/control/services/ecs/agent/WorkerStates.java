@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
  * Finds the tasks of one worker. A worker of the Fargate pool has tasks in several accounts and
  * regions.
  */
-record WorkerStates(WorkerId worker, List<ClusterState> all) {
-    static WorkerStates of(State state, WorkerId worker) {
+public record WorkerStates(WorkerId worker, List<ClusterState> all) {
+    public static WorkerStates of(State state, WorkerId worker) {
         return new WorkerStates(worker, FargatePool.statesOf(state, worker));
     }
 
     /** The state in which the worker is registered. */
-    ClusterState own() {
+    public ClusterState own() {
         return all.getFirst();
     }
 
     /** The state with a task; the worker's own if there is no such task. */
-    ClusterState stateOf(TaskId task) {
+    public ClusterState stateOf(TaskId task) {
         for (int i = 1; i < all.size(); i++) {
             if (all.get(i).tasks().get(task) != null) {
                 return all.get(i);
@@ -40,12 +40,12 @@ record WorkerStates(WorkerId worker, List<ClusterState> all) {
         return stateOf(task).tasks().get(task);
     }
 
-    Stream<Task> alive() {
+    public Stream<Task> alive() {
         return all.stream().flatMap(state -> state.aliveOn(worker));
     }
 
     /** The log for commands about one of these states, given that of the worker's own. */
-    CommandLog log(CommandLog own, ClusterState state) {
+    public CommandLog log(CommandLog own, ClusterState state) {
         return state.equals(own()) ? own : own.within(Check.present(state.realm(), "realm").home());
     }
 }

@@ -9,7 +9,7 @@ import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ec2.core.VpcRows;
-import io.gantry.control.services.ecs.agent.Payloads;
+import io.gantry.control.services.ecs.agent.payload.Payloads;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.gantry.control.services.ecs.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gantry.control.services.ecs.agent.Payloads;
+import io.gantry.control.services.ecs.agent.payload.Payloads;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;

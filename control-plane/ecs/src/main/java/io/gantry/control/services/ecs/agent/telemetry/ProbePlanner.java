@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.agent;
+package io.gantry.control.services.ecs.agent.telemetry;
 
 import io.gantry.common.doctor.Probe;
 import io.gantry.common.doctor.Probe.Kind;

@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.agent;
+package io.gantry.control.services.ecs.agent.payload;
 
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsContainer.ContainerDependency;
@@ -50,7 +50,7 @@ public final class Payloads {
     /** Those that were described last: what is told at once is mostly of one kind. */
     private @Nullable Containers latest;
 
-    Payloads(InstallationIdentity realm) {
+    public Payloads(InstallationIdentity realm) {
         this.realm = realm;
     }
 
@@ -73,32 +73,32 @@ public final class Payloads {
         return new Payloads(Check.present(state.realm(), "realm")).run(state, task);
     }
 
-    AcsTask run(ClusterState state, Task task) {
+    public AcsTask run(ClusterState state, Task task) {
         return run(task, definition(state, task), state.imageDigests(task));
     }
 
-    static TaskDefinitionRow definition(ClusterState state, Task task) {
+    public static TaskDefinitionRow definition(ClusterState state, Task task) {
         TaskDefinitionRow row =
                 Check.present(
                         state.taskDefinitions().get(task.taskDefinition()), task.taskDefinition());
         return LogDefaults.of(state, Check.present(state.realm(), "realm"), row);
     }
 
-    String arn(Task task) {
+    public String arn(Task task) {
         return arn("task/" + task.cluster() + '/' + task.id());
     }
 
-    String arn(String resource) {
+    public String arn(String resource) {
         return Arn.ecs(realm.region(), realm.account(), resource).toString();
     }
 
     /** Null for a task that runs without a lease. */
-    static @Nullable Long lease(Task task) {
+    public static @Nullable Long lease(Task task) {
         DisconnectPolicy loss = task.loss();
         return loss == null || !loss.wantsLease() ? null : (Long) loss.leaseMillis();
     }
 
-    AcsTask stop(Task task) {
+    public AcsTask stop(Task task) {
         return AcsTask.stop(arn(task));
     }
 
@@ -107,7 +107,7 @@ public final class Payloads {
      *
      * @param digests contents to which images are pinned, by the name of the container
      */
-    AcsTask run(Task task, TaskDefinitionRow row, Map<String, String> digests) {
+    public AcsTask run(Task task, TaskDefinitionRow row, Map<String, String> digests) {
         TaskDefinition definition = Overridden.definition(row.definition(), task.overrides());
         return AcsTask.run(
                         arn(task),

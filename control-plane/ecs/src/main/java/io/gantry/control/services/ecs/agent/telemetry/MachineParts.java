@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.agent;
+package io.gantry.control.services.ecs.agent.telemetry;
 
 import io.gantry.common.acs.TcsMessage.InstanceStatus;
 import io.gantry.control.live.LiveStore.MachineHealth;

@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.agent;
+package io.gantry.control.services.ecs.agent.payload;
 
 import io.gantry.common.model.FirelensOptions;
 import io.gantry.control.kernel.state.InstallationIdentity;
@@ -18,7 +18,7 @@ import software.amazon.awssdk.services.ecs.model.LogConfiguration;
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_LogConfiguration.html">LogConfiguration</a>
  */
-final class LogDefaults {
+public final class LogDefaults {
     private static final String MODE = "mode";
     private static final String NON_BLOCKING = "non-blocking";
     private static final String BUFFER = "max-buffer-size";
@@ -26,7 +26,7 @@ final class LogDefaults {
 
     private LogDefaults() {}
 
-    static TaskDefinitionRow of(
+    public static TaskDefinitionRow of(
             ClusterState state, InstallationIdentity realm, TaskDefinitionRow row) {
         var setting =
                 state.accountSettings()

@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.agent;
+package io.gantry.control.services.ecs.agent.telemetry;
 
 import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.acs.TcsMessage.AckPublishHealth;
@@ -19,6 +19,8 @@ import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.live.LiveStore;
 import io.gantry.control.live.LiveStore.MachineHealth;
+import io.gantry.control.services.ecs.agent.WorkerSession;
+import io.gantry.control.services.ecs.agent.WorkerStates;
 import io.gantry.control.services.ecs.api.common.Observations;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Observation;

@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.agent;
+package io.gantry.control.services.ecs.agent.payload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

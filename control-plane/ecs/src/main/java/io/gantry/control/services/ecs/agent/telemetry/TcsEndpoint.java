@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.agent;
+package io.gantry.control.services.ecs.agent.telemetry;
 
 import io.gantry.common.acs.MalformedMessageException;
 import io.gantry.common.acs.TcsCodec;
@@ -14,7 +14,8 @@ import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.log.Replica;
-import io.gantry.control.services.ecs.agent.Telemetry.Reporter;
+import io.gantry.control.services.ecs.agent.AgentSockets;
+import io.gantry.control.services.ecs.agent.telemetry.Telemetry.Reporter;
 import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;

@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.agent;
+package io.gantry.control.services.ecs.agent.payload;
 
 import io.gantry.common.acs.AcsNetworkInterface;
 import io.gantry.control.services.ec2.core.Cidr;

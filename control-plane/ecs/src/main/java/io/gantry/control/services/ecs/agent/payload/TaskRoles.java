@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.agent;
+package io.gantry.control.services.ecs.agent.payload;
 
 import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.common.wire.AssumedRole;
@@ -20,15 +20,16 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
  * @param application for its containers; null for a task without role
  * @param execution for the agent that prepares it; null for a task without execution role
  */
-record TaskRoles(@Nullable RoleCredentials application, @Nullable RoleCredentials execution) {
+public record TaskRoles(
+        @Nullable RoleCredentials application, @Nullable RoleCredentials execution) {
 
-    static final TaskRoles NONE = new TaskRoles(null, null);
+    public static final TaskRoles NONE = new TaskRoles(null, null);
 
-    boolean isNone() {
+    public boolean isNone() {
         return application == null && execution == null;
     }
 
-    static TaskRoles of(
+    public static TaskRoles of(
             InstallationIdentity realm,
             Task task,
             TaskDefinitionRow row,
@@ -45,14 +46,14 @@ record TaskRoles(@Nullable RoleCredentials application, @Nullable RoleCredential
     }
 
     /** Whether a task may have a role; a cheap test that spares all work for those without. */
-    static boolean mayHaveAny(Task task, TaskDefinitionRow row) {
+    public static boolean mayHaveAny(Task task, TaskDefinitionRow row) {
         return task.overrides() != null
                 || row.definition().taskRoleArn() != null
                 || row.definition().executionRoleArn() != null;
     }
 
     /** Roles named when the task was run come before those of its definition. */
-    static List<AssumedRole> assumedBy(
+    public static List<AssumedRole> assumedBy(
             InstallationIdentity realm, Task task, TaskDefinitionRow row) {
         if (!mayHaveAny(task, row)) {
             return List.of();

@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.agent;
+package io.gantry.control.services.ecs.agent.payload;
 
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
@@ -25,7 +25,7 @@ import software.amazon.awssdk.services.ecs.model.EFSVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.Volume;
 
 /** Authorizes the EFS volumes of a task that is about to start, and resolves their directories. */
-final class EfsPayloads {
+public final class EfsPayloads {
     private final TaskPrincipals principals = new TaskPrincipals();
 
     /**
@@ -33,7 +33,7 @@ final class EfsPayloads {
      *
      * @param root the state of the installation
      */
-    AcsTask resolve(State root, ClusterState state, Task task, AcsTask payload)
+    public AcsTask resolve(State root, ClusterState state, Task task, AcsTask payload)
             throws MountDeniedException {
         if (payload.volumes().isEmpty()) {
             return payload;

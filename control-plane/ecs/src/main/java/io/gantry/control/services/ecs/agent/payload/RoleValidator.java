@@ -1,4 +1,4 @@
-package io.gantry.control.services.ecs.agent;
+package io.gantry.control.services.ecs.agent.payload;
 
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.control.kernel.log.Replica;
@@ -7,19 +7,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Validates that ECS can assume the roles of a task that is about to start. */
-final class RoleValidator {
+public final class RoleValidator {
     private final Replica root;
     private final boolean strict;
     private final TaskPrincipals principals = new TaskPrincipals();
 
     /** With {@code strict}, a role that does not exist is an error. */
-    RoleValidator(Replica root, boolean strict) {
+    public RoleValidator(Replica root, boolean strict) {
         this.root = root;
         this.strict = strict;
     }
 
     /** The reason why the task cannot start, or null. */
-    @Nullable String violation(List<AssumedRole> roles) {
+    public @Nullable String violation(List<AssumedRole> roles) {
         for (AssumedRole role : roles) {
             if (!principals.canAssume(root.state(), role, strict)) {
                 return "ECS was unable to assume the role '%s' that was provided for this task. Please verify that the role exists and that its trust policy allows ecs-tasks.amazonaws.com."
