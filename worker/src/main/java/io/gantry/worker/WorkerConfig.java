@@ -12,7 +12,7 @@ import io.gantry.worker.docker.PullBehavior;
 import io.gantry.worker.docker.RegistryMirror;
 import io.gantry.worker.efs.SharedDirectory;
 import io.gantry.worker.endpoints.EndpointSettings;
-import io.gantry.worker.endpoints.MetricsSettings;
+import io.gantry.worker.endpoints.metrics.MetricsSettings;
 import io.gantry.worker.lookup.LookupSettings;
 import io.gantry.worker.network.NetworkSettings;
 import io.gantry.worker.session.AccessKey;

@@ -2,6 +2,7 @@ package io.gantry.worker.endpoints;
 
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask.RoleCredentials;
+import io.gantry.worker.endpoints.http.Reply;
 
 /** Hands out the credentials of task roles to whoever knows their id. */
 final class CredentialRoutes {

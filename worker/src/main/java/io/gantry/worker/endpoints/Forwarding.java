@@ -1,6 +1,9 @@
 package io.gantry.worker.endpoints;
 
 import io.gantry.common.http.LateHttpClient;
+import io.gantry.worker.endpoints.http.HttpFront;
+import io.gantry.worker.endpoints.http.Reply;
+import io.gantry.worker.endpoints.http.Request;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;

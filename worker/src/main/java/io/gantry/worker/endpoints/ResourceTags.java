@@ -1,7 +1,7 @@
 package io.gantry.worker.endpoints;
 
 import io.gantry.common.acs.AcsJson;
-import io.gantry.worker.endpoints.TaskDocument.Tags;
+import io.gantry.worker.endpoints.document.TaskDocument.Tags;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.EcsCalls.Answer;
 import io.gantry.worker.session.RequestSigner;

@@ -1,5 +1,8 @@
 package io.gantry.worker.endpoints;
 
+import io.gantry.worker.endpoints.http.Reply;
+import io.gantry.worker.endpoints.http.Request;
+
 /** Which part of the worker answers which path. Answers may block, for seconds at worst. */
 final class Routes {
     /** Where workers of one machine ask who serves an address. */

@@ -1,6 +1,7 @@
 package io.gantry.worker.endpoints;
 
 import io.gantry.common.time.Timers;
+import io.gantry.worker.endpoints.http.HttpFront;
 import io.vertx.core.http.HttpServer;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,6 +4,8 @@ import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.worker.core.LocalTask;
 import io.gantry.worker.endpoints.LocalTasks.Caller;
+import io.gantry.worker.endpoints.http.Reply;
+import io.gantry.worker.endpoints.http.Request;
 import io.gantry.worker.session.AccessKey;
 import io.gantry.worker.session.EcsCalls;
 import io.gantry.worker.session.EcsCalls.Answer;

@@ -8,6 +8,8 @@ import io.gantry.common.time.Clock;
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.LocalTask;
+import io.gantry.worker.endpoints.http.Reply;
+import io.gantry.worker.endpoints.http.Request;
 import io.gantry.worker.network.Blackhole;
 import io.gantry.worker.network.NamespaceFaults;
 import java.nio.file.Path;

@@ -8,6 +8,8 @@ import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerNode;
+import io.gantry.worker.endpoints.http.HttpFront;
+import io.gantry.worker.endpoints.http.Reply;
 import io.gantry.worker.network.DataPlane;
 import io.gantry.worker.network.NetworkSettings;
 import io.gantry.worker.network.Shell;

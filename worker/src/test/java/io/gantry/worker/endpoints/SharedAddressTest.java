@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.VirtualTime;
+import io.gantry.worker.endpoints.http.HttpFront;
+import io.gantry.worker.endpoints.http.RateLimit;
+import io.gantry.worker.endpoints.http.Reply;
+import io.gantry.worker.endpoints.http.Request;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.URI;

@@ -1,4 +1,4 @@
-package io.gantry.worker.endpoints;
+package io.gantry.worker.endpoints.http;
 
 import java.util.Map;
 
@@ -11,7 +11,7 @@ import java.util.Map;
  * @param client the address of whoever asks
  * @param forwarded whether another worker of this machine passes it on
  */
-record Request(
+public record Request(
         String method,
         String path,
         String query,
@@ -19,23 +19,23 @@ record Request(
         String client,
         String body,
         boolean forwarded) {
-    Request {
+    public Request {
         parameters = Map.copyOf(parameters);
     }
 
     /** A part of the path, counted from 0; empty if there are not as many. */
-    String segment(int index) {
+    public String segment(int index) {
         String[] segments = path.split("/", -1);
         return index + 1 < segments.length ? segments[index + 1] : "";
     }
 
     /** The number of segments; an empty one after a final slash counts. */
-    int segments() {
+    public int segments() {
         return path.split("/", -1).length - 1;
     }
 
     /** The rest of the path from a segment on. */
-    String rest(int index) {
+    public String rest(int index) {
         String[] segments = path.split("/", index + 2);
         return index + 1 < segments.length ? segments[index + 1] : "";
     }

@@ -1,4 +1,4 @@
-package io.gantry.worker.endpoints;
+package io.gantry.worker.endpoints.http;
 
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -19,16 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** HTTP around a function that may block. */
-final class HttpFront {
+public final class HttpFront {
     private static final Logger log = LoggerFactory.getLogger(HttpFront.class);
     private static final int TIMEOUT_SECONDS = 5;
     private static final int LARGEST_BODY = 64 << 10;
 
     /** Proves that another worker of this machine passes a request on. */
-    static final String FORWARDED = "x-gantry-forwarded";
+    public static final String FORWARDED = "x-gantry-forwarded";
 
     /** In the answer to such a request: the id in it is unknown here. */
-    static final String STRANGER = "x-gantry-stranger";
+    public static final String STRANGER = "x-gantry-stranger";
 
     private final Vertx vertx;
     private final Function<Request, Reply> answer;
@@ -41,7 +41,7 @@ final class HttpFront {
      * @param limit null for none
      * @param token that only workers of this machine know
      */
-    HttpFront(
+    public HttpFront(
             Vertx vertx, Function<Request, Reply> answer, @Nullable RateLimit limit, String token) {
         this.vertx = vertx;
         this.answer = answer;
@@ -50,7 +50,7 @@ final class HttpFront {
     }
 
     /** Begins to listen; blocks until it does. Port 0 takes any. */
-    HttpServer listen(String address, int port) throws IOException {
+    public HttpServer listen(String address, int port) throws IOException {
         HttpServerOptions options =
                 new HttpServerOptions()
                         .setIdleTimeout(TIMEOUT_SECONDS)

@@ -1,4 +1,4 @@
-package io.gantry.worker.endpoints;
+package io.gantry.worker.endpoints.metrics;
 
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
@@ -38,7 +38,7 @@ public final class MetricsText {
 
     private MetricsText() {}
 
-    static String ofWorker(long droppedLogEvents) {
+    public static String ofWorker(long droppedLogEvents) {
         String name = "gantry_worker_log_events_dropped_total";
         return header(name, "Log events that the awslogs driver dropped.")
                 + name

@@ -1,4 +1,4 @@
-package io.gantry.worker.endpoints;
+package io.gantry.worker.endpoints.document;
 
 import io.gantry.common.acs.AcsNetworkInterface;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.gantry.worker.endpoints;
+package io.gantry.worker.endpoints.document;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

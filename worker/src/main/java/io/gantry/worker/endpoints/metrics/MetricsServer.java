@@ -1,4 +1,4 @@
-package io.gantry.worker.endpoints;
+package io.gantry.worker.endpoints.metrics;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

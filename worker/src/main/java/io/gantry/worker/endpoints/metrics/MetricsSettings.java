@@ -1,4 +1,4 @@
-package io.gantry.worker.endpoints;
+package io.gantry.worker.endpoints.metrics;
 
 import io.gantry.common.config.Settings;
 import java.util.regex.Matcher;

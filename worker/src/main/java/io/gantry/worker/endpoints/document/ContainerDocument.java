@@ -1,4 +1,4 @@
-package io.gantry.worker.endpoints;
+package io.gantry.worker.endpoints.document;
 
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsJson;
@@ -19,15 +19,15 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A container as task metadata shows it; the members come in the agent's order. */
-final class ContainerDocument {
+public final class ContainerDocument {
     private static final int LEAST_SHARES = 2;
     private final String cluster;
 
-    ContainerDocument(String cluster) {
+    public ContainerDocument(String cluster) {
         this.cluster = cluster;
     }
 
-    ObjectNode version4(LocalTask task, LocalContainer container) {
+    public ObjectNode version4(LocalTask task, LocalContainer container) {
         ObjectNode node = common(task, container, true);
         health(node, container);
         volumes(node, container.facts());
@@ -42,7 +42,7 @@ final class ContainerDocument {
         return node;
     }
 
-    ObjectNode version3(LocalTask task, LocalContainer container) {
+    public ObjectNode version3(LocalTask task, LocalContainer container) {
         ObjectNode node = common(task, container, false);
         network(node, task, container.facts(), false);
         health(node, container);
@@ -80,7 +80,7 @@ final class ContainerDocument {
     }
 
     /** How far the container is, in the agent's words. */
-    static String status(LocalContainer container) {
+    public static String status(LocalContainer container) {
         if (container.startedOnce() && container.phase() != LocalContainer.Phase.STOPPED) {
             return "RUNNING";
         }
@@ -93,7 +93,7 @@ final class ContainerDocument {
         };
     }
 
-    static void times(ObjectNode node, @Nullable RuntimeFacts facts) {
+    public static void times(ObjectNode node, @Nullable RuntimeFacts facts) {
         if (facts == null) {
             return;
         }
@@ -105,7 +105,7 @@ final class ContainerDocument {
         node.put("StartedAt", started == null ? time(facts.startedAtMillis()) : started);
     }
 
-    static void ports(ObjectNode node, @Nullable RuntimeFacts facts, boolean withHostIp) {
+    public static void ports(ObjectNode node, @Nullable RuntimeFacts facts, boolean withHostIp) {
         if (facts == null || facts.bindings().isEmpty()) {
             return;
         }
@@ -123,7 +123,7 @@ final class ContainerDocument {
         }
     }
 
-    static void volumes(ObjectNode node, @Nullable RuntimeFacts facts) {
+    public static void volumes(ObjectNode node, @Nullable RuntimeFacts facts) {
         RuntimeFacts.Details details = facts == null ? null : facts.details();
         if (details == null || details.mounts().isEmpty()) {
             return;
@@ -215,12 +215,12 @@ final class ContainerDocument {
         }
     }
 
-    static String orEmpty(@Nullable String text) {
+    public static String orEmpty(@Nullable String text) {
         return Objects.requireNonNullElse(text, "");
     }
 
     /** RFC 3339. */
-    static String time(long millis) {
+    public static String time(long millis) {
         return Instant.ofEpochMilli(millis).toString();
     }
 }

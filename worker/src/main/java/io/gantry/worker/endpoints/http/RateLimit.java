@@ -1,4 +1,4 @@
-package io.gantry.worker.endpoints;
+package io.gantry.worker.endpoints.http;
 
 import io.gantry.common.time.Clock;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * How often each client may ask: as with Amazon's agent 40 times a second, and 60 times at once.
  */
-final class RateLimit {
+public final class RateLimit {
     static final int PER_SECOND = 40;
     static final int BURST = 60;
-    static final String REFUSAL = "You have reached maximum request limit";
+    public static final String REFUSAL = "You have reached maximum request limit";
     private static final double NANOS_PER_SECOND = 1e9;
-    private static final int MOST_CLIENTS = 1_000;
+    private static final int MAX_CLIENTS = 1_000;
 
     private final Clock clock;
     private final ConcurrentMap<String, Bucket> clients = new ConcurrentHashMap<>();
@@ -26,14 +26,14 @@ final class RateLimit {
         }
     }
 
-    RateLimit(Clock clock) {
+    public RateLimit(Clock clock) {
         this.clock = clock;
     }
 
     /** Whether one more request of a client is to be served; counts it if so. */
     boolean admits(String client) {
         long now = clock.nanoTime();
-        if (clients.size() > MOST_CLIENTS) {
+        if (clients.size() > MAX_CLIENTS) {
             clients.values().removeIf(bucket -> bucket.filled(now).tokens >= BURST);
         }
         AtomicBoolean admitted = new AtomicBoolean();

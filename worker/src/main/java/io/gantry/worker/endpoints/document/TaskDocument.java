@@ -1,4 +1,4 @@
-package io.gantry.worker.endpoints;
+package io.gantry.worker.endpoints.document;
 
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
@@ -12,12 +12,12 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A task as task metadata shows it; the members come in the agent's order. */
-final class TaskDocument {
+public final class TaskDocument {
     private final String cluster;
     private final String zone;
     private final ContainerDocument containers;
 
-    TaskDocument(String cluster, String zone, ContainerDocument containers) {
+    public TaskDocument(String cluster, String zone, ContainerDocument containers) {
         this.cluster = cluster;
         this.zone = zone;
         this.containers = containers;
@@ -30,18 +30,18 @@ final class TaskDocument {
      * @param instance likewise
      * @param errors what went wrong, in the members that the agent has for it
      */
-    record Tags(
+    public record Tags(
             @Nullable Map<String, String> task,
             @Nullable Map<String, String> instance,
             List<ObjectNode> errors) {
-        static final Tags NONE = new Tags(null, null, List.of());
+        public static final Tags NONE = new Tags(null, null, List.of());
 
-        Tags {
+        public Tags {
             errors = List.copyOf(errors);
         }
     }
 
-    ObjectNode version4(LocalTask task, Tags tags) {
+    public ObjectNode version4(LocalTask task, Tags tags) {
         ObjectNode node = head(task);
         limitsAndTimes(node, task);
         tags(node, tags);
@@ -62,7 +62,7 @@ final class TaskDocument {
         return node;
     }
 
-    ObjectNode version3(LocalTask task, Tags tags) {
+    public ObjectNode version3(LocalTask task, Tags tags) {
         ObjectNode node = head(task);
         List<LocalContainer> made = made(task);
         if (!made.isEmpty()) {
@@ -93,7 +93,7 @@ final class TaskDocument {
     }
 
     /** How far the task is, in the agent's words: as far as its last container. */
-    static String status(LocalTask task) {
+    public static String status(LocalTask task) {
         return switch (task.status()) {
             case RUNNING -> AcsTask.RUNNING;
             case STOPPED -> AcsTask.STOPPED;
