@@ -257,6 +257,41 @@ public final class WorkerAgent implements AutoCloseable {
                                 .forbidding(config.forbidden()),
                         sessionSettings(containers, fence != null),
                         credentials);
+        attachServices(tasks, containers, signer);
+        logic.set(tasks);
+        MetricsSettings metrics = config.metrics();
+        if (metrics != null) {
+            MetricsServer.listen(
+                    vertx,
+                    metrics,
+                    () ->
+                            MetricsText.of(
+                                    droppedLogEvents.sum(), tasks.state(), containers.usage()));
+        }
+        List<FoundContainer> found = adopt(containers);
+        if (balancers != null) {
+            balancers.restore(journal.state().runningInVpcs());
+        }
+        checks =
+                new WorkerChecks(
+                        config,
+                        nodes,
+                        tasks,
+                        networks,
+                        usesEngine ? journal.identity().agentId() : null);
+        tasks.begin(found);
+        new Tidying(tasks::state, containers, config.images().cleanup().interval(), loop).begin();
+        log.atInfo()
+                .addKeyValue("engine", containers.version())
+                .addKeyValue("cluster", config.cluster())
+                .addKeyValue("cpu", config.resources().cpuUnits())
+                .addKeyValue("memory_mib", config.resources().memoryMib())
+                .log("worker started");
+    }
+
+    /** Connects the session to streams, volumes, networks and shared file systems. */
+    private void attachServices(
+            WorkerLogic tasks, ContainerRuntime containers, RequestSigner signer) {
         StreamService carrier =
                 new StreamService(
                         vertx,
@@ -288,35 +323,6 @@ public final class WorkerAgent implements AutoCloseable {
                         mounted -> tasks.setCapability(FileSystemKey.CAPABILITY, mounted));
         tasks.sendDeletionsTo(efs::delete);
         efs.start();
-        logic.set(tasks);
-        MetricsSettings metrics = config.metrics();
-        if (metrics != null) {
-            MetricsServer.listen(
-                    vertx,
-                    metrics,
-                    () ->
-                            MetricsText.of(
-                                    droppedLogEvents.sum(), tasks.state(), containers.usage()));
-        }
-        List<FoundContainer> found = adopt(containers);
-        if (balancers != null) {
-            balancers.restore(journal.state().runningInVpcs());
-        }
-        checks =
-                new WorkerChecks(
-                        config,
-                        nodes,
-                        tasks,
-                        networks,
-                        usesEngine ? journal.identity().agentId() : null);
-        tasks.begin(found);
-        new Tidying(tasks::state, containers, config.images().cleanup().interval(), loop).begin();
-        log.atInfo()
-                .addKeyValue("engine", containers.version())
-                .addKeyValue("cluster", config.cluster())
-                .addKeyValue("cpu", config.resources().cpuUnits())
-                .addKeyValue("memory_mib", config.resources().memoryMib())
-                .log("worker started");
     }
 
     /** Containers are told where the endpoints are, so both are there before anything begins. */
