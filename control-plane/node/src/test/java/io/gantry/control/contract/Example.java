@@ -22,6 +22,7 @@ public final class Example {
     ResourceContract<?> creates;
     ResourceContract<?> lists;
     String notFound;
+    String failure;
     int pageSize = 1;
     Map.Entry<String, Object> otherFilter;
 
@@ -116,6 +117,12 @@ public final class Example {
      */
     public Example otherFilter(String member, Object value) {
         otherFilter = Map.entry(member, value);
+        return this;
+    }
+
+    /** States that the regular reply is an error with status 404: a setting cannot exist here. */
+    public Example failsWith(String code) {
+        failure = code;
         return this;
     }
 
