@@ -1,5 +1,6 @@
 package io.gantry.common.doctor;
 
+import io.gantry.common.model.IpRange;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -7,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ public final class LocalAddresses {
 
     /** This machine's address in a directly connected network that has an IPv4 address. */
     public static @Nullable String onLanOf(String address) {
-        int wanted = bits(InetAddress.ofLiteral(address));
+        IpRange wanted = IpRange.of(InetAddress.ofLiteral(address));
         try {
             return NetworkInterface.networkInterfaces()
                     .flatMap(device -> device.getInterfaceAddresses().stream())
@@ -48,8 +48,8 @@ public final class LocalAddresses {
                     .filter(own -> own.getNetworkPrefixLength() < Integer.SIZE)
                     .filter(
                             own ->
-                                    Integer.numberOfLeadingZeros(bits(own.getAddress()) ^ wanted)
-                                            >= own.getNetworkPrefixLength())
+                                    IpRange.of(own.getAddress(), own.getNetworkPrefixLength())
+                                            .contains(wanted))
                     .map(own -> own.getAddress().getHostAddress())
                     .findFirst()
                     .orElse(null);
@@ -61,9 +61,5 @@ public final class LocalAddresses {
     /** Those of some addresses that this machine holds. */
     public static List<String> held(List<String> addresses) {
         return addresses.stream().distinct().filter(LocalAddresses::isLocal).toList();
-    }
-
-    private static int bits(InetAddress address) {
-        return ByteBuffer.wrap(address.getAddress()).getInt();
     }
 }

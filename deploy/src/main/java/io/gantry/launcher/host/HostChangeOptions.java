@@ -2,8 +2,8 @@ package io.gantry.launcher.host;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.config.TextFile;
+import io.gantry.common.model.IpRange;
 import io.gantry.control.config.ControlPlaneConfig;
-import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Member.Kind;
@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,10 +58,10 @@ final class HostChangeOptions {
         }
     }
 
-    private static List<Cidr> parse(String option, List<String> ranges) {
-        var networks = new ArrayList<Cidr>();
+    private static List<IpRange> parse(String option, List<String> ranges) {
+        var networks = new ArrayList<IpRange>();
         for (String text : ranges) {
-            Cidr network = Cidr.parse(text.strip());
+            IpRange network = IpRange.ipv4Block(text.strip());
             if (network == null) {
                 throw new Failure(
                         "%s takes an IPv4 network such as 10.1.0.0/16, not '%s'."
@@ -98,23 +97,23 @@ final class HostChangeOptions {
     }
 
     /** Returns all ranges of the file, so that a later run without them changes nothing. */
-    private static List<Cidr> addToFile(HostFiles files, String name, List<Cidr> added)
+    private static List<IpRange> addToFile(HostFiles files, String name, List<IpRange> added)
             throws IOException {
         Path file = files.authority().resolveSibling(name);
         String text = Files.exists(file) ? TextFile.read(file) : "";
-        List<Cidr> stored =
+        List<IpRange> stored =
                 parse(
                         file.toString(),
                         text.lines()
                                 .map(line -> line.replaceFirst("#.*", ""))
                                 .filter(line -> !line.isBlank())
                                 .toList());
-        List<Cidr> missing =
+        List<IpRange> missing =
                 added.stream().filter(each -> !stored.contains(each)).distinct().toList();
         if (!missing.isEmpty()) {
             HostFiles.write(
                     file,
-                    Stream.concat(text.lines(), missing.stream().map(Cidr::toString))
+                    Stream.concat(text.lines(), missing.stream().map(IpRange::toString))
                             .collect(Collectors.joining("\n", "", "\n")),
                     HostFiles.PUBLIC);
         }
@@ -154,13 +153,13 @@ final class HostChangeOptions {
 
     /** This machine's network, those that were ever given, and the nodes outside of them. */
     private List<String> peers(HostFiles files, String host, List<URI> nodes) throws IOException {
-        var networks = new ArrayList<Cidr>();
+        var networks = new ArrayList<IpRange>();
         for (InetAddress ip : InetAddress.getAllByName(host)) {
             NetworkInterface device = NetworkInterface.getByInetAddress(ip);
             for (InterfaceAddress each :
                     device == null ? List.<InterfaceAddress>of() : device.getInterfaceAddresses()) {
                 if (ip instanceof Inet4Address && each.getAddress().equals(ip)) {
-                    networks.add(network(ip, each.getNetworkPrefixLength()));
+                    networks.add(IpRange.of(ip, each.getNetworkPrefixLength()));
                 }
             }
         }
@@ -168,20 +167,15 @@ final class HostChangeOptions {
         for (URI node : nodes) {
             for (InetAddress ip : InetAddress.getAllByName(node.getHost())) {
                 if (ip instanceof Inet4Address
-                        && networks.stream().noneMatch(each -> each.contains(network(ip, 32)))) {
-                    networks.addAll(addToFile(files, "peer-ranges", List.of(network(ip, 32))));
+                        && networks.stream().noneMatch(each -> each.contains(IpRange.of(ip)))) {
+                    networks.addAll(addToFile(files, "peer-ranges", List.of(IpRange.of(ip))));
                 }
             }
         }
         return texts(networks);
     }
 
-    private static List<String> texts(List<Cidr> networks) {
-        return networks.stream().distinct().map(Cidr::toString).toList();
-    }
-
-    private static Cidr network(InetAddress ip, int prefix) {
-        long address = Integer.toUnsignedLong(ByteBuffer.wrap(ip.getAddress()).getInt());
-        return new Cidr(address >> (32 - prefix) << (32 - prefix), prefix);
+    private static List<String> texts(List<IpRange> networks) {
+        return networks.stream().distinct().map(IpRange::toString).toList();
     }
 }

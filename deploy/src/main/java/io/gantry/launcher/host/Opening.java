@@ -1,7 +1,7 @@
 package io.gantry.launcher.host;
 
 import io.gantry.common.doctor.Probe;
-import io.gantry.control.services.ec2.core.Cidr;
+import io.gantry.common.model.IpRange;
 import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.network.BalancerFronts;
 import io.gantry.worker.network.DnsListener;
@@ -31,7 +31,7 @@ record Opening(
     }
 
     private static String normalize(String range) {
-        Cidr network = Cidr.parse(range.contains("/") ? range : range + "/32");
+        IpRange network = IpRange.ipv4Block(range.contains("/") ? range : range + "/32");
         if (network == null) {
             return range;
         }

@@ -1,7 +1,7 @@
 package io.gantry.worker.endpoints;
 
 import io.gantry.common.acs.AcsJson;
-import io.gantry.worker.network.AddressRange;
+import io.gantry.common.model.IpRange;
 import io.gantry.worker.network.Blackhole;
 import io.gantry.worker.network.Impairment;
 import java.time.Duration;
@@ -66,7 +66,7 @@ final class FaultRequest {
     }
 
     private Impairment impairment(int id, Impairment.Effect effect) {
-        List<AddressRange> sources = ranges("Sources");
+        List<IpRange> sources = ranges("Sources");
         if (sources.isEmpty()) {
             throw missing("Sources");
         }
@@ -98,7 +98,7 @@ final class FaultRequest {
         return text(value).equals(first);
     }
 
-    private List<AddressRange> ranges(String name) {
+    private List<IpRange> ranges(String name) {
         JsonNode list = members.get(name);
         if (list == null) {
             return List.of();
@@ -106,10 +106,10 @@ final class FaultRequest {
         if (!list.isArray()) {
             throw invalid(name, list);
         }
-        var ranges = new ArrayList<AddressRange>();
+        var ranges = new ArrayList<IpRange>();
         for (JsonNode value : list) {
             try {
-                ranges.add(AddressRange.parse(text(value)));
+                ranges.add(IpRange.parse(text(value)));
             } catch (IllegalArgumentException notAnAddress) {
                 throw invalid(name, value);
             }

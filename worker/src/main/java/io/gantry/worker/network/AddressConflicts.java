@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,7 +49,7 @@ final class AddressConflicts {
         List<String> requests = new ArrayList<>();
         held.forEach(
                 (address, device) -> {
-                    String entry = Cidr.address(address) + " dev " + device;
+                    String entry = IpRange.ipv4Address(address) + " dev " + device;
                     requests.add("neigh flush to " + entry);
                     requests.add("neigh replace " + entry + " use nud none");
                 });

@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerNode;
@@ -104,11 +105,9 @@ public final class BalancerFronts {
     }
 
     static boolean contains(String cidr, String address) {
-        if (cidr.contains(":") || address.contains(":")) {
-            return false;
-        }
-        Cidr range = Cidr.parse(cidr);
-        return range.equals(Cidr.parse(address + '/' + range.length()));
+        return !cidr.contains(":")
+                && !address.contains(":")
+                && IpRange.ipv4(cidr).contains(IpRange.ipv4(address));
     }
 
     public static boolean isLoopback(String address) {
@@ -125,7 +124,8 @@ public final class BalancerFronts {
         if (isLoopback(address)) {
             return null;
         }
-        for (JsonNode route : host.list("route show scope link match " + Cidr.address(address))) {
+        for (JsonNode route :
+                host.list("route show scope link match " + IpRange.ipv4Address(address))) {
             if (!route.path("dst").asString().equals("default")) {
                 host.enable(NONLOCAL_BIND);
                 return route.path("dev").asString();
@@ -163,7 +163,7 @@ public final class BalancerFronts {
                                             "add rule ip %1$s listeners ip daddr %2$s meta l4proto { tcp, udp } th dport %3$d dnat ip to %2$s:%4$d\n"
                                                     .formatted(
                                                             table,
-                                                            Cidr.address(node.address()),
+                                                            IpRange.ipv4Address(node.address()),
                                                             port,
                                                             local)));
         }

@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import java.util.List;
 
 /**
@@ -7,7 +8,7 @@ import java.util.List;
  *
  * @param exempt peers whose packets pass
  */
-public record Blackhole(boolean egress, boolean tcp, int port, List<AddressRange> exempt) {
+public record Blackhole(boolean egress, boolean tcp, int port, List<IpRange> exempt) {
     /** Identifies the fault within its task. */
     public String name() {
         return (egress ? "egress" : "ingress") + (tcp ? "_tcp_" : "_udp_") + port;

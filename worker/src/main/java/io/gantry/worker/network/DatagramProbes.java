@@ -1,6 +1,7 @@
 package io.gantry.worker.network;
 
 import io.gantry.common.doctor.Probe;
+import io.gantry.common.model.IpRange;
 import io.gantry.worker.linux.Syscalls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -143,7 +144,8 @@ public final class DatagramProbes implements AutoCloseable {
     private static List<String> rules(Probe probe, int otherPort) {
         String path =
                 "ip saddr %s ip daddr %s"
-                        .formatted(Cidr.address(probe.from()), Cidr.address(probe.to()));
+                        .formatted(
+                                IpRange.ipv4Address(probe.from()), IpRange.ipv4Address(probe.to()));
         if (probe.kind() == Probe.Kind.VRRP) {
             return List.of("arrived %s ip protocol %d counter".formatted(path, VRRP_PROTOCOL));
         }

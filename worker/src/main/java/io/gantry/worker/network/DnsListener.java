@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,7 +15,7 @@ public record DnsListener(String address, int port) {
             int port =
                     parts.group(2) == null ? ResolverRoute.PORT : Integer.parseInt(parts.group(2));
             if (port <= 65_535) {
-                return new DnsListener(Cidr.address(parts.group(1)), port);
+                return new DnsListener(IpRange.ipv4Address(parts.group(1)), port);
             }
         }
         throw new IllegalArgumentException(

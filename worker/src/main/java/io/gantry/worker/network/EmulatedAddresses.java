@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.common.traffic.BalancerConfig;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 /** Finds where this machine reaches tasks when awsvpc is emulated. Pure. */
 final class EmulatedAddresses {
     /** 127.128.0.0/10 is clear of the launcher's ranges and of Service Connect. */
-    private static final Cidr RANGE = Cidr.parse("127.128.0.0/10");
+    private static final IpRange RANGE = IpRange.ipv4("127.128.0.0/10");
 
     private static final int RANGE_SIZE = 1 << 22;
 

@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.worker.runtime.TaskNetworks;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +13,8 @@ final class FaultRules {
     static final String TABLE_PREFIX = "table inet fault_";
     static final String ROOT_QDISC = "qdisc add dev eth0 root handle 1: htb";
     private static final int MILLION = 1_000_000;
-    private static final List<AddressRange> ENDPOINT =
-            List.of(AddressRange.parse(TaskNetworks.ENDPOINT_ADDRESS));
+    private static final List<IpRange> ENDPOINT =
+            List.of(IpRange.parse(TaskNetworks.ENDPOINT_ADDRESS));
 
     private FaultRules() {}
 
@@ -102,13 +103,13 @@ final class FaultRules {
         return "1:" + Integer.toHexString(id);
     }
 
-    private static List<String> match(String field, List<AddressRange> ranges, String verdict) {
+    private static List<String> match(String field, List<IpRange> ranges, String verdict) {
         var rules = new ArrayList<String>();
         for (boolean ipv6 : List.of(false, true)) {
             List<String> elements =
                     ranges.stream()
                             .filter(range -> range.isIpv6() == ipv6)
-                            .map(AddressRange::toString)
+                            .map(IpRange::toString)
                             .distinct()
                             .toList();
             if (!elements.isEmpty()) {

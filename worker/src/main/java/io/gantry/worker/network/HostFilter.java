@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.traffic.BalancerNode;
 import java.io.IOException;
 import java.util.HashMap;
@@ -117,7 +118,8 @@ final class HostFilter {
                     router);
         }
         for (String address : balancerAddresses) {
-            host.succeeds("", "conntrack", "-D", "-p", "udp", "--orig-dst", Cidr.address(address));
+            host.succeeds(
+                    "", "conntrack", "-D", "-p", "udp", "--orig-dst", IpRange.ipv4Address(address));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Impairment(
         int id,
-        List<AddressRange> peers,
-        List<AddressRange> exempt,
+        List<IpRange> peers,
+        List<IpRange> exempt,
         int flowsPercent,
         Effect effect,
         @Nullable Duration lifetime) {

@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Interface;
 import java.util.List;
@@ -77,13 +78,14 @@ record LocalVpc(VpcNetwork vpc, Tunnel tunnel, Map<String, EncryptionStage> stag
         Map<String, String> addresses = new TreeMap<>();
         for (Interface eni : local()) {
             if (eni.publicIp() != null && eni.egress()) {
-                addresses.put(Cidr.address(eni.publicIp()), Cidr.address(eni.privateIp()));
+                addresses.put(
+                        IpRange.ipv4Address(eni.publicIp()), IpRange.ipv4Address(eni.privateIp()));
             }
         }
         return addresses;
     }
 
     String resolver() {
-        return Cidr.parse(vpc.cidrs().getFirst()).host(2);
+        return IpRange.ipv4(vpc.cidrs().getFirst()).host(2);
     }
 }

@@ -1,6 +1,7 @@
 package io.gantry.worker.network;
 
 import io.gantry.common.config.Settings;
+import io.gantry.common.model.IpRange;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ public record NetworkSettings(
 
     public static NetworkSettings from(Settings settings) {
         Mode mode = settings.choice("AWSVPC", Mode.class, Mode.DISABLED);
-        String address = read(settings, "TUNNEL_ADDRESS", Cidr::address);
+        String address = read(settings, "TUNNEL_ADDRESS", IpRange::ipv4Address);
         if (settings.raw("TUNNEL_ADDRESS") == null
                 && (mode == Mode.AUTO || mode == Mode.ENFORCED)) {
             settings.refuse(
@@ -60,7 +61,7 @@ public record NetworkSettings(
 
     /** Returns a valid range, or throws an {@link IllegalArgumentException} that says why not. */
     public static String balancerRange(String text) {
-        int length = Cidr.parse(text).length();
+        int length = IpRange.ipv4(text).prefix();
         if (length < 24 || length > 30) {
             throw new IllegalArgumentException(
                     "expected a network from /24 to /30, not '" + text + "'");
@@ -69,8 +70,8 @@ public record NetworkSettings(
     }
 
     private static String range(String text) {
-        Cidr range = Cidr.parse(text);
-        if (!range.toString().equals(text) || range.length() < 16 || range.length() > 30) {
+        IpRange range = IpRange.ipv4(text);
+        if (!range.toString().equals(text) || range.prefix() < 16 || range.prefix() > 30) {
             throw new IllegalArgumentException(
                     "expected a network from /16 to /30, such as 192.168.1.192/27, not '"
                             + text

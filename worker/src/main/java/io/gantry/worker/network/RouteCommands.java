@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork.Interface;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ final class RouteCommands {
     record Route(String address, String device, long metric) {
         static Route to(Interface eni, String device) {
             long metric = 1 + (NetworkNames.hash(eni.id() + ' ' + eni.tunnel()) & 0x3fff_ffff);
-            return new Route(Cidr.address(eni.privateIp()), device, metric);
+            return new Route(IpRange.ipv4Address(eni.privateIp()), device, metric);
         }
 
         Route via(String other) {
@@ -177,13 +178,15 @@ final class RouteCommands {
 
     /** Runs in the task. The default route comes last: it marks the task as attached. */
     static List<String> configureTask(Interface eni, @Nullable String loopbackBalancers) {
-        Cidr subnet = Cidr.parse(eni.subnetCidr());
+        IpRange subnet = IpRange.ipv4(eni.subnetCidr());
         var commands =
                 new ArrayList<>(
                         List.of(
                                 "link set lo up",
                                 "addr add %s/%d dev eth0 noprefixroute"
-                                        .formatted(Cidr.address(eni.privateIp()), subnet.length()),
+                                        .formatted(
+                                                IpRange.ipv4Address(eni.privateIp()),
+                                                subnet.prefix()),
                                 "link set eth0 up",
                                 "neigh replace %s lladdr %s dev eth0 nud permanent"
                                         .formatted(subnet.host(1), GATEWAY_MAC)));
@@ -194,7 +197,7 @@ final class RouteCommands {
                             + loopbackBalancers
                             + gateway
                             + " src "
-                            + Cidr.address(eni.privateIp()));
+                            + IpRange.ipv4Address(eni.privateIp()));
         }
         commands.add("route add default" + gateway);
         return commands;

@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork.Interface;
 import io.gantry.worker.network.RouteCommands.Route;
 import java.io.IOException;
@@ -265,7 +266,7 @@ final class Router {
 
     private void deleteFlows(String filter, String address) throws IOException {
         try {
-            inside.run("", "conntrack", "-D", filter, Cidr.address(address));
+            inside.run("", "conntrack", "-D", filter, IpRange.ipv4Address(address));
         } catch (IOException failure) {
             // It also fails when nothing matched.
             if (!String.valueOf(failure.getMessage()).contains(" 0 flow entries")) {

@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.VpcNetwork.Group;
 import io.gantry.common.model.VpcNetwork.Interface;
@@ -49,7 +50,7 @@ final class RouterRules {
         for (Interface eni : view.vpc().interfaces()) {
             for (String group : eni.groups()) {
                 members.computeIfAbsent(group, _ -> new ArrayList<>())
-                        .add(Cidr.address(eni.privateIp()));
+                        .add(IpRange.ipv4Address(eni.privateIp()));
             }
         }
     }
@@ -57,11 +58,11 @@ final class RouterRules {
     static String render(LocalVpc view, Uplink uplink, int mtu) {
         var rules = new RouterRules(view);
         rules.script.append(baseChains(view, uplink));
-        view.vpc().cidrs().forEach(cidr -> rules.element("cidrs", Cidr.parse(cidr).toString()));
+        view.vpc().cidrs().forEach(cidr -> rules.element("cidrs", IpRange.ipv4(cidr).toString()));
         view.publicAddresses().forEach((from, to) -> rules.element("public", from + " : " + to));
         Map<List<String>, String> combinations = new LinkedHashMap<>();
         for (Interface eni : view.local()) {
-            String address = Cidr.address(eni.privateIp());
+            String address = IpRange.ipv4Address(eni.privateIp());
             String unused = "c" + combinations.size();
             String chain =
                     combinations.computeIfAbsent(
@@ -87,7 +88,7 @@ final class RouterRules {
         List<String> switching =
                 view.remote().stream()
                         .filter(eni -> view.stage(eni).acceptsBoth())
-                        .map(eni -> Cidr.address(eni.privateIp()))
+                        .map(eni -> IpRange.ipv4Address(eni.privateIp()))
                         .toList();
         if (!switching.isEmpty()) {
             script.append(
@@ -107,7 +108,7 @@ final class RouterRules {
         add("chain", "to_balancer");
         add("rule", "to_balancer ip saddr vmap @from_task");
         for (VpcNetwork.Balancer balancer : view.vpc().balancers()) {
-            String address = Cidr.address(balancer.address());
+            String address = IpRange.ipv4Address(balancer.address());
             List<String> nodes = addresses(view.local(), balancer);
             if (nodes.isEmpty()) {
                 nodes = addresses(view.remote(), balancer);
@@ -131,7 +132,7 @@ final class RouterRules {
             List<Interface> interfaces, VpcNetwork.Balancer balancer) {
         return interfaces.stream()
                 .filter(eni -> balancer.nodes().contains(eni.task()))
-                .map(eni -> Cidr.address(eni.privateIp()))
+                .map(eni -> IpRange.ipv4Address(eni.privateIp()))
                 .toList();
     }
 
@@ -219,7 +220,7 @@ final class RouterRules {
         if (rule.group() != null) {
             add("rule", prefix + '@' + memberSet(rule.group()) + traffic(rule) + " accept");
         } else if (rule.cidr() != null && !rule.cidr().contains(":")) {
-            add("rule", prefix + Cidr.parse(rule.cidr()) + traffic(rule) + " accept");
+            add("rule", prefix + IpRange.ipv4(rule.cidr()) + traffic(rule) + " accept");
         }
     }
 

@@ -1,9 +1,11 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
+
 /** The VXLAN endpoint of a worker. */
 record Tunnel(String address, int port) {
     Tunnel {
-        Cidr.address(address);
+        IpRange.ipv4Address(address);
     }
 
     static Tunnel parse(String text) {

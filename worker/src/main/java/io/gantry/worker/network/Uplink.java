@@ -1,5 +1,7 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
+
 /**
  * The veth pair between the host and one router. Device names are unique on a machine, so creating
  * the device reserves the slot and its two addresses against other workers.
@@ -7,10 +9,10 @@ package io.gantry.worker.network;
 record Uplink(int slot) {
     static final int SLOTS = 8_192;
     static final String DEVICE_PREFIX = "gvpc";
-    private static final Cidr RANGE = Cidr.parse("169.254.64.0/18");
+    private static final IpRange RANGE = IpRange.ipv4("169.254.64.0/18");
 
     static Uplink ofHostAddress(String address) {
-        return new Uplink((Cidr.parse(address).base() - RANGE.base()) / 2);
+        return new Uplink((int) (IpRange.ipv4(address).first() - RANGE.first()) / 2);
     }
 
     /** The host's end. */

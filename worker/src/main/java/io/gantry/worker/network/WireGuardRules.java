@@ -1,5 +1,6 @@
 package io.gantry.worker.network;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork.Interface;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -109,7 +110,7 @@ final class WireGuardRules {
 
     private static String numbers(List<Interface> interfaces) {
         return interfaces.stream()
-                .map(eni -> Integer.toUnsignedString(Cidr.parse(eni.privateIp()).base()))
+                .map(eni -> Long.toString(IpRange.ipv4(eni.privateIp()).first()))
                 .collect(Collectors.joining(", "));
     }
 }

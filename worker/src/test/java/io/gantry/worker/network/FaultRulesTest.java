@@ -2,6 +2,7 @@ package io.gantry.worker.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.wire.Fuzzer;
 import io.gantry.common.wire.Fuzzing;
 import java.time.Duration;
@@ -16,7 +17,7 @@ class FaultRulesTest {
         var fault =
                 new Impairment(
                         26,
-                        List.of(AddressRange.parse("10.0.1.7/24")),
+                        List.of(IpRange.parse("10.0.1.7/24")),
                         List.of(),
                         100,
                         effect,
@@ -47,9 +48,9 @@ class FaultRulesTest {
                         random.nextInt(text.length() + 1),
                         noise.charAt(random.nextInt(noise.length())));
             }
-            AddressRange range;
+            IpRange range;
             try {
-                range = AddressRange.parse(text.toString());
+                range = IpRange.parse(text.toString());
             } catch (IllegalArgumentException rejected) {
                 continue;
             }

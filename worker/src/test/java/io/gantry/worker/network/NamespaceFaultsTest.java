@@ -3,6 +3,7 @@ package io.gantry.worker.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.worker.network.Impairment.Effect;
 import java.io.IOException;
 import java.time.Duration;
@@ -123,8 +124,8 @@ class NamespaceFaultsTest {
         }
     }
 
-    private static List<AddressRange> ranges(String... texts) {
-        return Stream.of(texts).map(AddressRange::parse).toList();
+    private static List<IpRange> ranges(String... texts) {
+        return Stream.of(texts).map(IpRange::parse).toList();
     }
 
     private static Impairment towardsPeer(int flowsPercent, Effect effect, Duration lifetime) {

@@ -1,6 +1,6 @@
 package io.gantry.control.http;
 
-import java.math.BigInteger;
+import io.gantry.common.model.IpRange;
 import java.net.InetAddress;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param name a host name, {@code *.suffix} or {@code *}; null for a network
  * @param port 0 for any
  */
-public record AddressRule(
-        @Nullable String name, @Nullable InetAddress network, int prefixBits, int port) {
+public record AddressRule(@Nullable String name, @Nullable IpRange network, int port) {
     private static final Pattern SYNTAX =
             Pattern.compile(
                     "(?:(?<v4>[0-9.]+)|\\[(?<v6>[0-9a-f:.]+)]|(?<name>\\*|(?:\\*\\.)?[a-z0-9_][a-z0-9_.-]*))"
@@ -33,18 +32,16 @@ public record AddressRule(
             throw invalid(text);
         }
         if (name != null) {
-            return new AddressRule(canonical(name), null, 0, port);
+            return new AddressRule(canonical(name), null, port);
         }
         String v4 = parts.group("v4");
-        if (v4 != null && v4.chars().filter(c -> c == '.').count() != 3) {
+        IpRange network =
+                IpRange.lenient(
+                        (v4 == null ? parts.group("v6") : v4) + (bits == null ? "" : "/" + bits));
+        if (network == null || (v4 != null && v4.chars().filter(c -> c == '.').count() != 3)) {
             throw invalid(text);
         }
-        InetAddress network = InetAddress.ofLiteral(v4 == null ? parts.group("v6") : v4);
-        int prefix = bits == null ? bitsOf(network) : Integer.parseInt(bits);
-        if (prefix > bitsOf(network)) {
-            throw invalid(text);
-        }
-        return new AddressRule(null, network, prefix, port);
+        return new AddressRule(null, network, port);
     }
 
     private static IllegalArgumentException invalid(String text) {
@@ -59,12 +56,8 @@ public record AddressRule(
                 .toLowerCase(Locale.ROOT);
     }
 
-    private static int bitsOf(InetAddress address) {
-        return address.getAddress().length * Byte.SIZE;
-    }
-
     boolean isSingleAddress() {
-        return network != null && prefixBits == bitsOf(network);
+        return network != null && network.prefix() == network.bits();
     }
 
     boolean matches(String host, InetAddress address, int targetPort) {
@@ -76,12 +69,6 @@ public record AddressRule(
                     ? canonical(host).endsWith(name.substring(1))
                     : canonical(host).equals(name);
         }
-        return network != null
-                && bitsOf(network) == bitsOf(address)
-                && prefixOf(network).equals(prefixOf(address));
-    }
-
-    private BigInteger prefixOf(InetAddress address) {
-        return new BigInteger(1, address.getAddress()).shiftRight(bitsOf(address) - prefixBits);
+        return network != null && network.contains(IpRange.of(address));
     }
 }

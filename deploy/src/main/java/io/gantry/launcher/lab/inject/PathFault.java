@@ -1,5 +1,6 @@
 package io.gantry.launcher.lab.inject;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.launcher.lab.fault.Environment;
 import io.gantry.launcher.lab.fault.Fault;
 import io.gantry.launcher.lab.file.Fields;
@@ -7,7 +8,6 @@ import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.local.Tool;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.ShortText;
-import io.gantry.worker.network.AddressRange;
 import io.gantry.worker.network.Impairment;
 import io.gantry.worker.network.NamespaceFaults;
 import java.io.IOException;
@@ -122,8 +122,7 @@ record PathFault(@Nullable String service, String peer, Impairment.Effect effect
                         entries.accept(
                                 Map.of(ID, Integer.toString(id), PROCESS, process.toString()));
                     }
-                    List<AddressRange> peers =
-                            desired.peers().stream().map(AddressRange::parse).toList();
+                    List<IpRange> peers = desired.peers().stream().map(IpRange::parse).toList();
                     change(
                             process,
                             faults ->

@@ -1,12 +1,12 @@
 package io.gantry.worker.balancer.core;
 
 import com.google.re2j.Pattern;
+import io.gantry.common.check.Check;
+import io.gantry.common.model.IpRange;
 import io.gantry.common.traffic.ListenerRule;
 import io.gantry.common.traffic.ListenerRule.Condition;
 import io.gantry.common.traffic.ListenerRule.Field;
 import io.gantry.common.traffic.ListenerRule.Match;
-import java.math.BigInteger;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -95,14 +95,7 @@ public final class RuleMatcher {
     }
 
     private static Predicate<RequestHead> inBlock(String cidr) {
-        String[] parts = cidr.split("/", 2);
-        byte[] network = InetAddress.ofLiteral(parts[0]).getAddress();
-        int hostBits = network.length * 8 - Integer.parseInt(parts[1]);
-        BigInteger prefix = new BigInteger(1, network).shiftRight(hostBits);
-        return request -> {
-            byte[] source = InetAddress.ofLiteral(request.sourceAddress()).getAddress();
-            return source.length == network.length
-                    && new BigInteger(1, source).shiftRight(hostBits).equals(prefix);
-        };
+        IpRange range = Check.present(IpRange.block(cidr), cidr);
+        return request -> range.contains(IpRange.lenient(request.sourceAddress()));
     }
 }

@@ -1,8 +1,7 @@
 package io.gantry.control.aws.policy;
 
+import io.gantry.common.model.IpRange;
 import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.net.InetAddress;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
@@ -168,20 +167,9 @@ final class Condition {
     }
 
     private static boolean isInRange(String address, String range) {
-        int slash = range.indexOf('/');
-        try {
-            byte[] actual = InetAddress.ofLiteral(address).getAddress();
-            byte[] network =
-                    InetAddress.ofLiteral(slash < 0 ? range : range.substring(0, slash))
-                            .getAddress();
-            int bits = network.length * Byte.SIZE;
-            int prefix = slash < 0 ? bits : Integer.parseInt(range.substring(slash + 1));
-            var difference = new BigInteger(1, actual).xor(new BigInteger(1, network));
-            return actual.length == network.length
-                    && prefix >= 0
-                    && difference.bitLength() <= bits - prefix;
-        } catch (IllegalArgumentException other) {
-            return false;
-        }
+        IpRange network = IpRange.lenient(range);
+        return network != null
+                && !address.contains("/")
+                && network.contains(IpRange.lenient(address));
     }
 }

@@ -1,11 +1,11 @@
 package io.gantry.control.services.ec2;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.Headroom.Kind;
 import io.gantry.control.aws.Headroom.Unit;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.AddressPools;
-import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import java.util.stream.Stream;
@@ -36,14 +36,14 @@ public final class AddressHeadroom {
                                                                 Ec2State.SUBNETS,
                                                                 row.id())
                                                         .count(),
-                                                Cidr.of(row.model().cidrBlock()).size()
+                                                IpRange.ipv4(row.model().cidrBlock()).size()
                                                         - AddressPools.RESERVED_PER_SUBNET)
                                         .in(region));
     }
 
     /** Empty if the range is invalid, as it then limits nothing. */
     public static Stream<Headroom> ofPublicRange(View root, String text) {
-        Cidr range = Cidr.parse(text);
+        IpRange range = IpRange.ipv4Block(text);
         if (range == null) {
             return Stream.empty();
         }

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.controller;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.BalancerNode;
@@ -7,7 +8,6 @@ import io.gantry.common.traffic.TargetReport;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.schedule.HostGuarantees;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -72,9 +72,9 @@ final class BalancerPlanner {
         return root.level() < 2 ? List.of() : new BalancerPlanner(root, nowMillis).commands();
     }
 
-    static @Nullable Cidr rangeOf(Worker worker) {
+    static @Nullable IpRange rangeOf(Worker worker) {
         String range = worker.attributes().get(BalancerNode.RANGE_ATTRIBUTE);
-        return range == null ? null : Cidr.parse(range);
+        return range == null ? null : IpRange.ipv4Block(range);
     }
 
     private static String tunnelOf(Worker worker) {
@@ -212,10 +212,10 @@ final class BalancerPlanner {
     }
 
     private boolean canHost(Placement placement, Worker worker) {
-        Cidr range = rangeOf(worker);
+        IpRange range = rangeOf(worker);
         String account = placement.region().account();
         return range != null
-                && range.contains(Cidr.of(placement.address() + "/32"))
+                && range.contains(IpRange.ipv4(placement.address()))
                 && (account.equals(Objects.requireNonNull(root.realm()).account())
                         || FargatePool.admits(root, worker, account));
     }

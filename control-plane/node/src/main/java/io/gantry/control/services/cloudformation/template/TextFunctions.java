@@ -1,13 +1,12 @@
 package io.gantry.control.services.cloudformation.template;
 
+import io.gantry.common.model.IpRange;
 import java.math.BigInteger;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -100,15 +99,16 @@ final class TextFunctions {
             return Values.of(null);
         }
         try {
-            String[] block = texts.get(0).split("/", 2);
-            byte[] address = InetAddress.ofLiteral(block[0]).getAddress();
-            int bits = address.length * Byte.SIZE;
-            int free = bits - Integer.parseInt(block.length == 2 ? block[1] : "");
+            IpRange block = IpRange.lenient(texts.get(0));
+            if (block == null || !texts.get(0).contains("/")) {
+                throw new IllegalArgumentException();
+            }
+            int free = block.bits() - block.prefix();
             int count = Integer.parseInt(texts.get(1));
-            int hostBits = texts.size() > 2 ? Integer.parseInt(texts.get(2)) : bits == 32 ? 8 : 64;
+            int hostBits =
+                    texts.size() > 2 ? Integer.parseInt(texts.get(2)) : block.isIpv6() ? 64 : 8;
             if (count < 1
                     || count > MAX_CIDR_COUNT
-                    || free > bits
                     || hostBits < 0
                     || hostBits > free
                     || BigInteger.valueOf(count - 1L).bitLength() > free - hostBits) {
@@ -117,35 +117,14 @@ final class TextFunctions {
                         "Fn::Cidr cannot take %d blocks of %d bits from %s"
                                 .formatted(count, hostBits, texts.get(0)));
             }
-            BigInteger first = new BigInteger(1, address).shiftRight(free).shiftLeft(free);
             return Values.list(
                     IntStream.range(0, count)
-                            .mapToObj(
-                                    index ->
-                                            address(
-                                                            first.add(
-                                                                    BigInteger.valueOf(index)
-                                                                            .shiftLeft(hostBits)),
-                                                            bits)
-                                                    + '/'
-                                                    + (bits - hostBits))
+                            .mapToObj(index -> block.subnet(hostBits, index).toString())
+                            .map(text -> text.replaceFirst("(:0){2,}/", "::/"))
                             .toList());
         } catch (IllegalArgumentException malformed) {
             throw TemplateException.error(
                     place, "Fn::Cidr requires a CIDR block, a count and a number of bits");
         }
-    }
-
-    private static String address(BigInteger value, int bits) {
-        int width = bits == 32 ? 8 : 16;
-        String text =
-                IntStream.rangeClosed(1, bits / width)
-                        .map(
-                                group ->
-                                        value.shiftRight(bits - group * width).intValue()
-                                                & ((1 << width) - 1))
-                        .mapToObj(group -> Integer.toString(group, bits == 32 ? 10 : 16))
-                        .collect(Collectors.joining(bits == 32 ? "." : ":"));
-        return text.replaceFirst("(:0){2,}$", "::");
     }
 }

@@ -1,8 +1,7 @@
 package io.gantry.control.services.eventbridge.pattern;
 
 import com.google.re2j.Pattern;
-import java.math.BigInteger;
-import java.net.InetAddress;
+import io.gantry.common.model.IpRange;
 import java.util.List;
 import java.util.Set;
 import java.util.function.DoublePredicate;
@@ -14,6 +13,8 @@ import tools.jackson.databind.JsonNode;
 /** Parses the literals and operators of an event pattern into tests of one value. */
 final class ValueMatchers {
     private static final String IGNORE_CASE = "equals-ignore-case";
+    private static final String ADDRESS =
+            "([0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,44})";
     private static final Set<String> NEGATABLE =
             Set.of("prefix", "suffix", "wildcard", IGNORE_CASE);
 
@@ -116,30 +117,11 @@ final class ValueMatchers {
     }
 
     private static Predicate<String> cidr(String block) {
-        String[] parts = block.split("/", -1);
-        byte[] network = address(parts[0]);
-        require(
-                parts.length == 2 && network.length > 0 && parts[1].matches("[0-9]{1,3}"),
-                "Malformed CIDR: " + block);
-        int hostBits = network.length * 8 - Integer.parseInt(parts[1]);
-        require(hostBits >= 0, "Malformed CIDR: " + block);
-        BigInteger prefix = new BigInteger(1, network).shiftRight(hostBits);
-        return value -> {
-            byte[] address = address(value);
-            return address.length == network.length
-                    && new BigInteger(1, address).shiftRight(hostBits).equals(prefix);
-        };
-    }
-
-    /** Empty if the text is not an address. */
-    private static byte[] address(String text) {
-        try {
-            return text.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,44}")
-                    ? InetAddress.ofLiteral(text).getAddress()
-                    : new byte[0];
-        } catch (IllegalArgumentException notAnAddress) {
-            return new byte[0];
+        IpRange range = block.matches(ADDRESS + "/[0-9]{1,3}") ? IpRange.lenient(block) : null;
+        if (range == null) {
+            throw new IllegalArgumentException("Malformed CIDR: " + block);
         }
+        return value -> value.matches(ADDRESS) && range.contains(IpRange.lenient(value));
     }
 
     private static Predicate<JsonNode> numeric(JsonNode terms) {

@@ -1,7 +1,7 @@
 package io.gantry.control.services.ec2.api;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.services.ec2.core.Cidr;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** Creates the errors that all resource types share. */
@@ -27,8 +27,8 @@ final class Ec2Errors {
         return AwsErrors.of("UnsupportedOperation", message);
     }
 
-    static Cidr cidr(String text) {
-        Cidr parsed = Cidr.parse(text);
+    static IpRange cidr(String text) {
+        IpRange parsed = IpRange.ipv4Block(text);
         if (parsed == null) {
             throw invalid("Value (" + text + ") is not a valid IPv4 CIDR block.");
         }

@@ -2,9 +2,9 @@ package io.gantry.control.services.ec2.api;
 
 import static io.gantry.control.services.ec2.core.Ec2State.ADDRESSES;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.services.ec2.core.Cidr;
 import java.util.ArrayList;
 import java.util.stream.LongStream;
 import software.amazon.awssdk.services.ec2.model.Address;
@@ -25,7 +25,7 @@ import software.amazon.awssdk.services.ec2.model.ReleaseAddressResponse;
  * range.
  */
 final class ElasticIps {
-    private static final Cidr POOL = Cidr.of("203.0.113.0/24");
+    private static final IpRange POOL = IpRange.ipv4("203.0.113.0/24");
 
     private static final Listing<Address, Address> LISTING =
             new Listing<>(
@@ -128,7 +128,7 @@ final class ElasticIps {
     private static void allocate(Edit edit, String id) {
         String free =
                 LongStream.range(POOL.first() + 1, POOL.last())
-                        .mapToObj(Cidr::format)
+                        .mapToObj(IpRange::format)
                         .filter(ip -> ADDRESSES.findByName(edit.scope().view(), ip) == null)
                         .findFirst()
                         .orElseThrow(

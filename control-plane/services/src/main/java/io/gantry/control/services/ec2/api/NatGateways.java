@@ -5,10 +5,10 @@ import static io.gantry.control.services.ec2.core.Ec2State.INTERFACES;
 import static io.gantry.control.services.ec2.core.Ec2State.NAT_GATEWAYS;
 import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.AddressPools;
-import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
@@ -98,12 +98,12 @@ final class NatGateways {
                 "Elastic IP address [" + allocation + "] is already associated");
         Long free =
                 AddressPools.nextPrivate(
-                        edit.scope().view(), request.subnetId(), Cidr.of(subnet.cidrBlock()));
+                        edit.scope().view(), request.subnetId(), IpRange.ipv4(subnet.cidrBlock()));
         if (free == null) {
             throw AwsErrors.of(
                     "InsufficientFreeAddressesInSubnet", "The subnet has no free address.");
         }
-        String privateIp = Cidr.format(free);
+        String privateIp = IpRange.format(free);
         String eni = TaskInterface.idOf(id);
         String association = Ec2Ids.derive("eipassoc", id);
         edit.put(

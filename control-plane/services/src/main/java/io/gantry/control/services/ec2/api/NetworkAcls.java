@@ -4,9 +4,9 @@ import static io.gantry.control.services.ec2.core.Ec2State.NETWORK_ACLS;
 import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.VpcRows;
 import java.util.Comparator;
@@ -162,7 +162,7 @@ final class NetworkAcls {
                 .egress(Members.get(request, "Egress", Boolean.class))
                 .ruleAction(RuleAction.ALLOW)
                 .protocol("-1")
-                .cidrBlock(ipv4 == null ? null : Cidr.ANYWHERE)
+                .cidrBlock(ipv4 == null ? null : IpRange.ANYWHERE)
                 .ipv6CidrBlock(ipv6 == null ? null : Permissions.ipv6(ipv6))
                 .build();
     }

@@ -3,7 +3,6 @@ package io.gantry.control.services.ec2.api;
 import static io.gantry.control.services.ec2.core.Ec2State.GROUPS;
 
 import io.gantry.control.kernel.resource.Resource;
-import java.net.Inet6Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -127,16 +126,10 @@ final class Permissions {
     }
 
     static String ipv6(String cidr) {
-        String message = "Value (" + cidr + ") is not a valid IPv6 CIDR block.";
         Ec2Errors.require(
-                cidr.matches("[0-9a-fA-F:]{2,39}/(12[0-8]|1[01][0-9]|[1-9]?[0-9])"),
+                !cidr.contains(".") && io.gantry.common.model.IpRange.block(cidr) != null,
                 "InvalidParameterValue",
-                message);
-        try {
-            var _ = Inet6Address.ofLiteral(cidr.substring(0, cidr.indexOf('/')));
-        } catch (IllegalArgumentException malformed) {
-            throw Ec2Errors.invalid(message);
-        }
+                "Value (" + cidr + ") is not a valid IPv6 CIDR block.");
         return cidr.toLowerCase(Locale.ROOT);
     }
 

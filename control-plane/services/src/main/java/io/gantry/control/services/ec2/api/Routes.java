@@ -5,7 +5,7 @@ import static io.gantry.control.services.ec2.core.Ec2State.NAT_GATEWAYS;
 import static io.gantry.control.services.ec2.core.Ec2State.ROUTE_TABLES;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 
-import io.gantry.control.services.ec2.core.Cidr;
+import io.gantry.common.model.IpRange;
 import io.gantry.control.services.ec2.core.Routing;
 import java.util.List;
 import java.util.stream.Stream;
@@ -67,7 +67,7 @@ final class Routes {
         List<Route> existing = edit.model(ROUTE_TABLES, request.routeTableId()).routes();
         if (Ec2Errors.cidr(request.destinationCidrBlock()).prefix() != 0) {
             throw Ec2Errors.unsupported(
-                    "Gantry supports only routes with the destination " + Cidr.ANYWHERE);
+                    "Gantry supports only routes with the destination " + IpRange.ANYWHERE);
         }
         List<Route> routes =
                 List.of(
@@ -79,7 +79,7 @@ final class Routes {
         Ec2Errors.require(
                 existing.isEmpty() || existing.equals(routes),
                 "RouteAlreadyExists",
-                "The route identified by " + Cidr.ANYWHERE + " already exists.");
+                "The route identified by " + IpRange.ANYWHERE + " already exists.");
         store(edit, request.routeTableId(), routes);
     }
 
@@ -123,7 +123,7 @@ final class Routes {
                         + " and network gateway "
                         + target
                         + " belong to different networks");
-        var route = Route.builder().destinationCidrBlock(Cidr.ANYWHERE);
+        var route = Route.builder().destinationCidrBlock(IpRange.ANYWHERE);
         return (nat ? route.natGatewayId(target) : route.gatewayId(target)).build();
     }
 

@@ -4,9 +4,9 @@ import static io.gantry.control.services.ec2.core.Ec2State.INTERFACES;
 import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.AddressPools;
-import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.VpcRows;
 import java.util.List;
@@ -83,10 +83,10 @@ final class Subnets {
             Edit edit, CreateSubnetRequest request, String id, AvailabilityZones zones) {
         Scope scope = edit.scope();
         List<String> ranges = edit.model(VPCS, request.vpcId()).cidrs();
-        Cidr range = Ec2Errors.cidr(request.cidrBlock());
+        IpRange range = Ec2Errors.cidr(request.cidrBlock());
         Ec2Errors.require(
                 Vpcs.hasValidSize(range)
-                        && ranges.stream().anyMatch(outer -> Cidr.of(outer).contains(range)),
+                        && ranges.stream().anyMatch(outer -> IpRange.ipv4(outer).contains(range)),
                 "InvalidSubnet.Range",
                 "The CIDR '"
                         + range
@@ -94,7 +94,8 @@ final class Subnets {
                         + ranges);
         Ec2Errors.require(
                 scope.inVpc(SUBNETS, request.vpcId())
-                        .noneMatch(other -> range.overlaps(Cidr.of(other.model().cidrBlock()))),
+                        .noneMatch(
+                                other -> range.overlaps(IpRange.ipv4(other.model().cidrBlock()))),
                 "InvalidSubnet.Conflict",
                 "The CIDR '" + range + "' conflicts with another subnet");
         Ec2Errors.require(
@@ -158,7 +159,7 @@ final class Subnets {
                 .state(SubnetState.AVAILABLE)
                 .availableIpAddressCount(
                         (int)
-                                (Cidr.of(row.model().cidrBlock()).size()
+                                (IpRange.ipv4(row.model().cidrBlock()).size()
                                         - AddressPools.RESERVED_PER_SUBNET
                                         - used))
                 .assignIpv6AddressOnCreation(false)

@@ -6,9 +6,9 @@ import static io.gantry.control.services.ec2.core.Ec2State.ROUTE_TABLES;
 import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.VpcConfig;
 import io.gantry.control.services.ec2.core.VpcRows;
@@ -38,12 +38,12 @@ import software.amazon.awssdk.services.ec2.model.VpcState;
 /** Serves the operations on VPCs and their address ranges. */
 final class Vpcs {
     private static final int MAX_CIDRS = 50;
-    private static final List<Cidr> RESERVED =
+    private static final List<IpRange> RESERVED =
             List.of(
-                    Cidr.of("0.0.0.0/8"),
-                    Cidr.of("127.0.0.0/8"),
-                    Cidr.of("169.254.0.0/16"),
-                    Cidr.of("224.0.0.0/3"));
+                    IpRange.ipv4("0.0.0.0/8"),
+                    IpRange.ipv4("127.0.0.0/8"),
+                    IpRange.ipv4("169.254.0.0/16"),
+                    IpRange.ipv4("224.0.0.0/3"));
 
     private static final Listing<VpcConfig, Vpc> LISTING =
             new Listing<>(
@@ -139,8 +139,8 @@ final class Vpcs {
         VpcRows.vpc(edit.tagged(Resource.of(id, config)), List.of()).forEach(edit::put);
     }
 
-    private static Cidr range(String text) {
-        Cidr range = Ec2Errors.cidr(text);
+    private static IpRange range(String text) {
+        IpRange range = Ec2Errors.cidr(text);
         Ec2Errors.require(
                 hasValidSize(range) && RESERVED.stream().noneMatch(range::overlaps),
                 "InvalidVpc.Range",
@@ -151,7 +151,7 @@ final class Vpcs {
         return range;
     }
 
-    static boolean hasValidSize(Cidr range) {
+    static boolean hasValidSize(IpRange range) {
         return range.prefix() >= 16 && range.prefix() <= 28;
     }
 
@@ -215,10 +215,10 @@ final class Vpcs {
     }
 
     private static void associate(Edit edit, AssociateVpcCidrBlockRequest request) {
-        Cidr added = range(request.cidrBlock());
+        IpRange added = range(request.cidrBlock());
         List<String> cidrs = edit.model(VPCS, request.vpcId()).cidrs();
         Ec2Errors.require(
-                cidrs.stream().map(Cidr::of).noneMatch(added::overlaps),
+                cidrs.stream().map(IpRange::ipv4).noneMatch(added::overlaps),
                 "CidrConflict",
                 "The CIDR '" + added + "' overlaps with another of the VPC.");
         Ec2Errors.require(
@@ -245,9 +245,9 @@ final class Vpcs {
                                     .inVpc(SUBNETS, row.id())
                                     .noneMatch(
                                             subnet ->
-                                                    Cidr.of(cidr)
+                                                    IpRange.ipv4(cidr)
                                                             .contains(
-                                                                    Cidr.of(
+                                                                    IpRange.ipv4(
                                                                             subnet.model()
                                                                                     .cidrBlock()))),
                             "InvalidCidrBlock.InUse",

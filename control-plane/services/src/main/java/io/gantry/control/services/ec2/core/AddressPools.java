@@ -1,5 +1,6 @@
 package io.gantry.control.services.ec2.core;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.View;
 import java.util.function.Predicate;
@@ -39,15 +40,15 @@ public final class AddressPools {
     }
 
     /** The next free address of a subnet; null if it is full. */
-    public static @Nullable Long nextPrivate(View view, String subnetId, Cidr range) {
+    public static @Nullable Long nextPrivate(View view, String subnetId, IpRange range) {
         return freePrivate(view, subnetId, range).findFirst().orElse(null);
     }
 
-    static @Nullable Long nextPublic(View view, Cidr range) {
+    static @Nullable Long nextPublic(View view, IpRange range) {
         return freePublic(view, range).findFirst().orElse(null);
     }
 
-    static Stream<Long> freePrivate(View view, String subnetId, Cidr range) {
+    static Stream<Long> freePrivate(View view, String subnetId, IpRange range) {
         return free(
                 range.first() + RESERVED_PER_SUBNET - 1,
                 range.last() - 1,
@@ -57,7 +58,7 @@ public final class AddressPools {
                                 == null);
     }
 
-    static Stream<Long> freePublic(View view, Cidr range) {
+    static Stream<Long> freePublic(View view, IpRange range) {
         return free(
                 range.first() + RESERVED_PER_PUBLIC_RANGE - 1,
                 range.last() - 1,
@@ -71,7 +72,7 @@ public final class AddressPools {
         long start = cursor == null ? 0 : cursor.address() - first + 1;
         return LongStream.range(0, size)
                 .map(step -> first + (start + step) % size)
-                .filter(address -> isFree.test(Cidr.format(address)))
+                .filter(address -> isFree.test(IpRange.format(address)))
                 .boxed();
     }
 }

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ec2.core;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.model.IpRange;
 import io.gantry.common.table.SortedTable;
 import io.gantry.control.kernel.resource.Reference;
 import io.gantry.control.kernel.resource.Resource;
@@ -65,7 +66,8 @@ public final class DefaultVpc {
         String id = id(view);
         String gateway = Ec2Ids.derive("igw", id);
         var config = new VpcConfig(List.of("172.31.0.0/16"), true, "default", true, true, false);
-        var route = Route.builder().destinationCidrBlock(Cidr.ANYWHERE).gatewayId(gateway).build();
+        var route =
+                Route.builder().destinationCidrBlock(IpRange.ANYWHERE).gatewayId(gateway).build();
         var rows = new ArrayList<>(VpcRows.vpc(Resource.of(id, config), List.of(route)));
         rows.add(VpcRows.inVpc(id, gateway, VpcRows.attachedGateway(id)));
         List<String> zones = Zones.standard(region.region());

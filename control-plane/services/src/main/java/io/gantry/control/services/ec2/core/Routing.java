@@ -1,5 +1,6 @@
 package io.gantry.control.services.ec2.core;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class Routing {
         return table.routes().stream()
                 .filter(
                         route ->
-                                Cidr.ANYWHERE.equals(route.destinationCidrBlock())
+                                IpRange.ANYWHERE.equals(route.destinationCidrBlock())
                                         && isActive(view, vpcId, route))
                 .map(
                         route ->

@@ -6,6 +6,7 @@ import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Reply;
@@ -90,14 +91,15 @@ public final class TaskInterfaces {
         }
         Subnet subnet =
                 Check.present(SUBNETS.find(DefaultVpc.include(tx), subnetId), subnetId).model();
-        Cidr range = request.publicIp() && publicRange != null ? Cidr.parse(publicRange) : null;
-        Long privateIp = AddressPools.nextPrivate(tx, subnetId, Cidr.of(subnet.cidrBlock()));
+        IpRange range =
+                request.publicIp() && publicRange != null ? IpRange.ipv4Block(publicRange) : null;
+        Long privateIp = AddressPools.nextPrivate(tx, subnetId, IpRange.ipv4(subnet.cidrBlock()));
         Long publicIp = range == null ? null : AddressPools.nextPublic(tx, range);
         if (privateIp == null || (range != null && publicIp == null)) {
             return null;
         }
         DefaultVpc.storeIfAmong(tx, List.of(subnetId));
-        String address = Cidr.format(privateIp);
+        String address = IpRange.format(privateIp);
         var created =
                 new TaskInterface(
                         TaskInterface.idOf(taskId),
@@ -106,7 +108,7 @@ public final class TaskInterfaces {
                         subnetId,
                         subnet.cidrBlock(),
                         address,
-                        publicIp == null ? null : Cidr.format(publicIp),
+                        publicIp == null ? null : IpRange.format(publicIp),
                         TaskInterface.dnsName(address, DefaultVpc.regionOf(tx).region()),
                         request.groups().isEmpty()
                                 ? List.of(VpcRows.defaultGroupId(subnet.vpcId()))
@@ -123,7 +125,7 @@ public final class TaskInterfaces {
                     new AddressPools.Cursor(range.toString(), publicIp));
             tx.put(
                     AddressPools.PUBLIC,
-                    new AddressPools.PublicAddress(Cidr.format(publicIp), created.id()));
+                    new AddressPools.PublicAddress(IpRange.format(publicIp), created.id()));
         }
         return created;
     }
@@ -132,9 +134,11 @@ public final class TaskInterfaces {
     public static boolean hasAddress(
             View view, String subnetId, Request request, @Nullable String publicRange) {
         Resource<Subnet> subnet = SUBNETS.find(DefaultVpc.include(view), subnetId);
-        Cidr range = request.publicIp() && publicRange != null ? Cidr.parse(publicRange) : null;
+        IpRange range =
+                request.publicIp() && publicRange != null ? IpRange.ipv4Block(publicRange) : null;
         return subnet != null
-                && AddressPools.nextPrivate(view, subnetId, Cidr.of(subnet.model().cidrBlock()))
+                && AddressPools.nextPrivate(
+                                view, subnetId, IpRange.ipv4(subnet.model().cidrBlock()))
                         != null
                 && (range == null || AddressPools.nextPublic(view, range) != null);
     }
@@ -144,14 +148,14 @@ public final class TaskInterfaces {
         Resource<Subnet> subnet = SUBNETS.find(DefaultVpc.include(view), subnetId);
         return subnet == null
                 ? 0
-                : AddressPools.freePrivate(view, subnetId, Cidr.of(subnet.model().cidrBlock()))
+                : AddressPools.freePrivate(view, subnetId, IpRange.ipv4(subnet.model().cidrBlock()))
                         .limit(limit)
                         .count();
     }
 
     /** The same for a public range; an invalid one limits nothing, as in {@link #attach}. */
     public static long countPublic(View view, String publicRange, int limit) {
-        Cidr range = Cidr.parse(publicRange);
+        IpRange range = IpRange.ipv4Block(publicRange);
         return range == null ? limit : AddressPools.freePublic(view, range).limit(limit).count();
     }
 

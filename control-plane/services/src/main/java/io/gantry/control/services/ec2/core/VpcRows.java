@@ -3,6 +3,7 @@ package io.gantry.control.services.ec2.core;
 import static io.gantry.control.services.ec2.core.Ec2State.GROUPS;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ public final class VpcRows {
                     NetworkAclEntry.builder()
                             .egress(egress)
                             .protocol("-1")
-                            .cidrBlock(Cidr.ANYWHERE);
+                            .cidrBlock(IpRange.ANYWHERE);
             if (isDefault) {
                 entries.add(all.ruleNumber(100).ruleAction(RuleAction.ALLOW).build());
             }
@@ -128,7 +129,7 @@ public final class VpcRows {
     public static Resource<SecurityGroupRule> defaultEgress(String groupId) {
         return rule(
                 Ec2Ids.derive("sgr", groupId + "/out"),
-                allTraffic(groupId).isEgress(true).cidrIpv4(Cidr.ANYWHERE).build());
+                allTraffic(groupId).isEgress(true).cidrIpv4(IpRange.ANYWHERE).build());
     }
 
     /** A rule that refers to its group and to the group that it names. */

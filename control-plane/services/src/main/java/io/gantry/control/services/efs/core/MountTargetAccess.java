@@ -1,8 +1,8 @@
 package io.gantry.control.services.efs.core;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
-import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.TaskInterface;
@@ -74,6 +74,6 @@ public final class MountTargetAccess {
         return rule.referencedGroupInfo() != null
                 ? peer.groups().contains(rule.referencedGroupInfo().groupId())
                 : rule.cidrIpv4() != null
-                        && Cidr.of(rule.cidrIpv4()).contains(Cidr.of(peer.privateIp() + "/32"));
+                        && IpRange.ipv4(rule.cidrIpv4()).contains(IpRange.ipv4(peer.privateIp()));
     }
 }

@@ -5,6 +5,7 @@ import static io.gantry.control.services.efs.core.EfsState.FILE_SYSTEMS;
 import static io.gantry.control.services.efs.core.EfsState.MOUNT_TARGETS;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.model.IpRange;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
@@ -13,7 +14,6 @@ import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.AddressPools;
-import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ec2.core.TaskInterfaces.Request;
@@ -115,8 +115,8 @@ public final class MountTargets {
     }
 
     private static @Nullable Rejected setAddress(Tx tx, TaskInterface eni, String requested) {
-        Cidr subnet = Cidr.of(eni.subnetCidr());
-        Cidr host = Cidr.parse(requested + "/32");
+        IpRange subnet = IpRange.ipv4(eni.subnetCidr());
+        IpRange host = IpRange.ipv4Block(requested + "/32");
         if (host == null
                 || host.first() < subnet.first() + AddressPools.RESERVED_PER_SUBNET - 1
                 || host.first() >= subnet.last()) {
@@ -124,7 +124,7 @@ public final class MountTargets {
                     "BadRequest",
                     "%s is not a usable address of the subnet %s.".formatted(requested, subnet));
         }
-        String address = Cidr.format(host.first());
+        String address = IpRange.format(host.first());
         String dnsName =
                 eni.privateDnsName()
                         .replace(eni.privateIp().replace('.', '-'), address.replace('.', '-'));

@@ -2,7 +2,7 @@ package io.gantry.control.services.elb.api;
 
 import static io.gantry.control.services.elb.api.ElbRequests.require;
 
-import io.gantry.control.services.ec2.core.Cidr;
+import io.gantry.common.model.IpRange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -87,7 +87,8 @@ final class ConditionValidator {
             case "source-ip" -> {
                 SourceIpConditionConfig config = present(condition.sourceIpConfig(), field);
                 ElbRequests.rejectMembers(config, "IpAddressType");
-                config.values().forEach(value -> count(value, range -> Cidr.parse(range) != null));
+                config.values()
+                        .forEach(value -> count(value, range -> IpRange.ipv4Block(range) != null));
                 result.sourceIpConfig(config);
             }
             default ->

@@ -2,13 +2,13 @@ package io.gantry.control.services.elb.api;
 
 import static io.gantry.control.services.elb.core.ElbState.GROUPS;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
-import io.gantry.control.services.ec2.core.Cidr;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.elb.core.ElbCommands;
@@ -39,9 +39,9 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEn
  */
 final class TargetRegistrations {
     /** This host, loopback, link-local, and multicast with the reserved addresses above it. */
-    private static final List<Cidr> SPECIAL_RANGES =
+    private static final List<IpRange> SPECIAL_RANGES =
             Stream.of("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3")
-                    .map(Cidr::of)
+                    .map(IpRange::ipv4)
                     .toList();
 
     /** A subnet begins with its own address and those of the router, the resolver and a spare. */
@@ -116,12 +116,12 @@ final class TargetRegistrations {
 
     /** The subnet in which an address can be assigned to an interface, or null. */
     private static @Nullable Subnet subnetOf(List<Subnet> subnets, String id) {
-        Cidr address = Cidr.parse(id + "/32");
+        IpRange address = IpRange.ipv4Block(id + "/32");
         if (address == null || SPECIAL_RANGES.stream().anyMatch(range -> range.contains(address))) {
             return null;
         }
         for (Subnet subnet : subnets) {
-            Cidr range = Cidr.of(subnet.cidrBlock());
+            IpRange range = IpRange.ipv4(subnet.cidrBlock());
             if (address.first() >= range.first() + RESERVED_ADDRESSES
                     && address.first() < range.last()) {
                 return subnet;

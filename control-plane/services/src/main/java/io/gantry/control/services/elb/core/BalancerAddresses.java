@@ -1,13 +1,13 @@
 package io.gantry.control.services.elb.core;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.model.IpRange;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
-import io.gantry.control.services.ec2.core.Cidr;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -53,14 +53,14 @@ public final class BalancerAddresses {
         return pool == null ? List.of() : pool.ranges();
     }
 
-    private static List<Cidr> pool(View view) {
+    private static List<IpRange> pool(View view) {
         return (ranges(view).isEmpty() ? List.of(DEFAULT_RANGE) : ranges(view))
-                .stream().map(Cidr::of).toList();
+                .stream().map(IpRange::ipv4).toList();
     }
 
     /** How many balancers the ranges have addresses for. */
     public static long capacity(View view) {
-        List<Cidr> pool = pool(view);
+        List<IpRange> pool = pool(view);
         return pool.stream()
                 .distinct()
                 .filter(
@@ -76,10 +76,10 @@ public final class BalancerAddresses {
 
     /** How many of these addresses are taken. */
     public static long countUsed(View view) {
-        List<Cidr> pool = pool(view);
+        List<IpRange> pool = pool(view);
         return view.get(BalancerNodes.PLACEMENTS)
                 .values()
-                .map(placement -> Cidr.of(placement.address() + "/32"))
+                .map(placement -> IpRange.ipv4(placement.address()))
                 .filter(address -> pool.stream().anyMatch(range -> range.contains(address)))
                 .count();
     }
@@ -100,7 +100,7 @@ public final class BalancerAddresses {
         String address =
                 pool(tx).stream()
                         .flatMapToLong(range -> LongStream.range(range.first() + 1, range.last()))
-                        .mapToObj(Cidr::format)
+                        .mapToObj(IpRange::format)
                         .filter(each -> !used.contains(each))
                         .findFirst()
                         .orElse(null);

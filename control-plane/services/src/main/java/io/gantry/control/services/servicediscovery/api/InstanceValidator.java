@@ -10,10 +10,10 @@ import static io.gantry.control.services.servicediscovery.core.CloudMapInstances
 import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.IPV6;
 import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.PORT;
 
+import io.gantry.common.model.IpRange;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Map;
-import java.util.regex.Pattern;
 import software.amazon.awssdk.services.servicediscovery.model.DnsConfig;
 import software.amazon.awssdk.services.servicediscovery.model.Instance;
 import software.amazon.awssdk.services.servicediscovery.model.Namespace;
@@ -26,8 +26,6 @@ final class InstanceValidator {
     private static final int MAX_CUSTOM_ATTRIBUTES = 30;
     private static final int MAX_TOTAL_LENGTH = 5_000;
     private static final int MAX_PORT = 65_535;
-    private static final Pattern IPV4_ADDRESS =
-            Pattern.compile("((25[0-5]|(2[0-4]|1\\d|[1-9])?\\d)(\\.(?!$)|$)){4}");
 
     private InstanceValidator() {}
 
@@ -100,7 +98,7 @@ final class InstanceValidator {
     private static boolean isValid(String key, String value) {
         return switch (key) {
             // A load balancer's DNSName is its address.
-            case IPV4, ALIAS -> IPV4_ADDRESS.matcher(value).matches();
+            case IPV4, ALIAS -> IpRange.ipv4Block(value + "/32") != null;
             case IPV6 -> isIpv6(value);
             case PORT -> value.matches("\\d{1,5}") && Integer.parseInt(value) <= MAX_PORT;
             case CNAME -> CloudMapRequests.isDomainName(value);

@@ -1,7 +1,7 @@
 package io.gantry.control.services.ecs.agent.payload;
 
 import io.gantry.common.acs.AcsNetworkInterface;
-import io.gantry.control.services.ec2.core.Cidr;
+import io.gantry.common.model.IpRange;
 import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
 import io.gantry.control.services.ecs.core.state.Task;
 import java.util.List;
@@ -23,8 +23,8 @@ final class NetworkPayloads {
         if (attachment == null) {
             return List.of();
         }
-        Cidr subnet = Cidr.of(attachment.subnetCidr());
-        String gateway = Cidr.format(subnet.first() + 1) + '/' + subnet.prefix();
+        IpRange subnet = IpRange.ipv4(attachment.subnetCidr());
+        String gateway = IpRange.format(subnet.first() + 1) + '/' + subnet.prefix();
         return List.of(
                 new AcsNetworkInterface(
                         null,
