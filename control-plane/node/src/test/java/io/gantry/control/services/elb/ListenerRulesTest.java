@@ -264,6 +264,21 @@ class ListenerRulesTest {
         rejectConditions("must be one of", RuleCondition.builder().field("cookie").build());
     }
 
+    @Test
+    void aSourceAddressMayBeIpv6() {
+        fixture.rule(
+                listener,
+                1,
+                forward(blue),
+                RuleCondition.builder()
+                        .field("source-ip")
+                        .sourceIpConfig(config -> config.values("2001:db8::/32"))
+                        .build());
+        var rule = elb.describeRules(r -> r.listenerArn(listener)).rules().getFirst();
+        assertThat(rule.conditions().getFirst().sourceIpConfig().values())
+                .containsExactly("2001:db8::/32");
+    }
+
     private void rejectConditions(String message, RuleCondition... conditions) {
         assertRejected(
                 "ValidationError",

@@ -88,7 +88,7 @@ final class ConditionValidator {
                 SourceIpConditionConfig config = present(condition.sourceIpConfig(), field);
                 ElbRequests.rejectMembers(config, "IpAddressType");
                 config.values()
-                        .forEach(value -> count(value, range -> IpRange.ipv4Block(range) != null));
+                        .forEach(value -> count(value, range -> IpRange.block(range) != null));
                 result.sourceIpConfig(config);
             }
             default ->
