@@ -3,6 +3,7 @@ package io.gantry.worker.balancer.core;
 import com.google.re2j.Pattern;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.IpRange;
+import io.gantry.common.model.Wildcard;
 import io.gantry.common.traffic.ListenerRule;
 import io.gantry.common.traffic.ListenerRule.Condition;
 import io.gantry.common.traffic.ListenerRule.Field;
@@ -66,27 +67,31 @@ public final class RuleMatcher {
                 String name = Objects.requireNonNull(match.key());
                 yield request -> request.headers().apply(name).stream().anyMatch(value);
             }
-            case QUERY -> request -> hasParameter(request.query(), match.key(), value);
+            case QUERY -> {
+                Predicate<String> key =
+                        Wildcard.RULE.compile(match.key() == null ? "*" : match.key(), true);
+                yield request -> hasParameter(request.query(), key, value);
+            }
             case SOURCE_IP -> inBlock(match.value());
         };
     }
 
     private static Predicate<String> pattern(Match match, boolean ignoreCase) {
         if (!match.regex()) {
-            return text -> Wildcard.matches(match.value(), text, ignoreCase);
+            return Wildcard.RULE.compile(match.value(), ignoreCase);
         }
         Pattern pattern = Pattern.compile(match.value(), ignoreCase ? Pattern.CASE_INSENSITIVE : 0);
         return text -> pattern.matcher(text).find();
     }
 
     private static boolean hasParameter(
-            String query, @Nullable String key, Predicate<String> value) {
+            String query, Predicate<String> key, Predicate<String> value) {
         if (query.isEmpty()) {
             return false;
         }
         for (String parameter : query.split("&", -1)) {
             String[] parts = parameter.split("=", 2);
-            if ((key == null || Wildcard.matches(key, Uris.decode(parts[0], _ -> true), true))
+            if (key.test(Uris.decode(parts[0], _ -> true))
                     && value.test(parts.length == 2 ? Uris.decode(parts[1], _ -> true) : "")) {
                 return true;
             }

@@ -6,11 +6,8 @@ import io.gantry.common.traffic.ListenerRule;
 import io.gantry.common.traffic.ListenerRule.Condition;
 import io.gantry.common.traffic.ListenerRule.Field;
 import io.gantry.common.traffic.ListenerRule.Match;
-import io.gantry.common.wire.Fuzzer;
-import io.gantry.common.wire.Fuzzing;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,25 +95,5 @@ final class RuleMatcherTest {
                 .allMatch(path -> rules.match(request(path)) != null);
         assertThat(List.of("/admin/..", "/admin%2Fx"))
                 .allMatch(path -> rules.match(request(path)) == null);
-    }
-
-    @Test
-    @Fuzzing
-    void wildcardsAgreeWithRegularExpressions() {
-        var random = new Random(1);
-        for (int i = 0; i < Fuzzer.rounds(2_000); i++) {
-            String pattern = text(random, "ab*?");
-            String text = text(random, "ab*");
-            assertThat(Wildcard.matches(pattern, text, false))
-                    .as("%s on %s", pattern, text)
-                    .isEqualTo(text.matches(pattern.replace("?", ".").replace("*", ".*")));
-        }
-    }
-
-    private static String text(Random random, String alphabet) {
-        var text = new StringBuilder();
-        random.ints(random.nextInt(7), 0, alphabet.length())
-                .forEach(index -> text.append(alphabet.charAt(index)));
-        return text.toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.gantry.control.aws.policy;
 
+import io.gantry.common.model.Wildcard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -8,10 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A text of a policy, with wildcards and policy variables. */
 final class Template {
-    /** Wildcards are negative, so that no character of a variable's value can be one. */
-    private static final int ANY_RUN = -1;
-
-    private static final int ANY_ONE = -2;
     private static final int ARN_SEPARATORS = 5;
 
     private sealed interface Part {}
@@ -73,9 +70,7 @@ final class Template {
         for (Part part : parts) {
             switch (part) {
                 case Pattern(String text) ->
-                        text.chars()
-                                .map(c -> c == '*' ? ANY_RUN : c == '?' ? ANY_ONE : c)
-                                .forEach(pattern);
+                        IntStream.of(Wildcard.POLICY.tokens(text)).forEach(pattern);
                 case Literal(String text) -> text.chars().forEach(pattern);
                 case Variable(String key, String fallback) -> {
                     List<String> values = request.valuesOf(key);
@@ -102,7 +97,7 @@ final class Template {
         }
         var text = new StringBuilder(pattern.length);
         for (int c : pattern) {
-            text.append(c == ANY_RUN ? '*' : c == ANY_ONE ? '?' : (char) c);
+            text.append((char) Math.abs(c));
         }
         return text.toString();
     }
@@ -135,33 +130,7 @@ final class Template {
         return matches(pattern, start, pattern.length, arn.substring(from));
     }
 
-    /**
-     * Backtracks only to the latest {@code *}, so the cost is at most the product of the lengths.
-     */
     private static boolean matches(int[] pattern, int start, int end, String text) {
-        int at = start;
-        int run = -1;
-        int runEnd = 0;
-        for (int i = 0; i < text.length(); ) {
-            if (at < end && pattern[at] == ANY_RUN) {
-                run = at++;
-                runEnd = i;
-                if (at == end) {
-                    return true;
-                }
-            } else if (at < end && (pattern[at] == ANY_ONE || pattern[at] == text.charAt(i))) {
-                at++;
-                i++;
-            } else if (run >= 0) {
-                at = run + 1;
-                i = ++runEnd;
-            } else {
-                return false;
-            }
-        }
-        while (at < end && pattern[at] == ANY_RUN) {
-            at++;
-        }
-        return at == end;
+        return Wildcard.matches(pattern, start, end, text, false);
     }
 }

@@ -1,6 +1,6 @@
 package io.gantry.control.services.backup.core;
 
-import io.gantry.control.aws.core.Wildcard;
+import io.gantry.common.model.Wildcard;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -29,7 +29,8 @@ public record SelectionRow(GetBackupSelectionResponse selection, @Nullable Strin
         Predicate<ConditionParameter> like =
                 each -> {
                     String value = tags.get(tagKey(each.conditionKey()));
-                    return value != null && Wildcard.matches(each.conditionValue(), value);
+                    return value != null
+                            && Wildcard.FILTER.compile(each.conditionValue()).test(value);
                 };
         return (matchesAny(rules.resources(), arn)
                         || rules.listOfTags().stream()
@@ -56,7 +57,7 @@ public record SelectionRow(GetBackupSelectionResponse selection, @Nullable Strin
     }
 
     private static boolean matchesAny(List<String> patterns, String arn) {
-        return patterns.stream().anyMatch(pattern -> Wildcard.matches(pattern, arn));
+        return patterns.stream().anyMatch(pattern -> Wildcard.FILTER.compile(pattern).test(arn));
     }
 
     private static String tagKey(String conditionKey) {

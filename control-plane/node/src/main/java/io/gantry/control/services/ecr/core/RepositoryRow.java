@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecr.core;
 
+import io.gantry.common.model.Wildcard;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecr.model.Repository;
 
@@ -30,7 +31,7 @@ public record RepositoryRow(
     boolean isMutable(String tag) {
         boolean excluded =
                 settings.imageTagMutabilityExclusionFilters().stream()
-                        .anyMatch(each -> Wildcard.of(each.filter()).test(tag));
+                        .anyMatch(each -> Wildcard.STAR.compile(each.filter()).test(tag));
         return settings.imageTagMutabilityAsString().startsWith("MUTABLE") != excluded;
     }
 }

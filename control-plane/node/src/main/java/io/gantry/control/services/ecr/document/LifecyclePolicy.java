@@ -2,8 +2,8 @@ package io.gantry.control.services.ecr.document;
 
 import static io.gantry.control.services.ecr.document.Documents.require;
 
+import io.gantry.common.model.Wildcard;
 import io.gantry.control.services.ecr.core.StoredImage;
-import io.gantry.control.services.ecr.core.Wildcard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -117,7 +117,7 @@ public final class LifecyclePolicy {
         return new Rule(
                 Documents.number(rule, "rulePriority", 1, Integer.MAX_VALUE),
                 status,
-                Stream.concat(byPrefix, patterns.stream().map(Wildcard::of)).toList(),
+                Stream.concat(byPrefix, patterns.stream().map(Wildcard.STAR::compile)).toList(),
                 byAge,
                 Documents.number(selection, "countNumber", 1, Integer.MAX_VALUE));
     }

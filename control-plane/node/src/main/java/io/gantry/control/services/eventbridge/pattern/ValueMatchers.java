@@ -1,7 +1,7 @@
 package io.gantry.control.services.eventbridge.pattern;
 
-import com.google.re2j.Pattern;
 import io.gantry.common.model.IpRange;
+import io.gantry.common.model.Wildcard;
 import java.util.List;
 import java.util.Set;
 import java.util.function.DoublePredicate;
@@ -97,7 +97,6 @@ final class ValueMatchers {
     }
 
     private static Predicate<String> wildcard(String pattern) {
-        var regex = new StringBuilder("(?s)");
         boolean escaped = false;
         boolean afterStar = false;
         for (int point : pattern.codePoints().toArray()) {
@@ -108,12 +107,9 @@ final class ValueMatchers {
             require(!(star && afterStar), "Consecutive wildcard characters are not allowed.");
             afterStar = star;
             escaped = !escaped && point == '\\';
-            if (!escaped) {
-                regex.append(star ? ".*" : "\\x{" + Integer.toHexString(point) + "}");
-            }
         }
         require(!escaped, "A wildcard cannot end with a single backslash.");
-        return Pattern.compile(regex.toString())::matches;
+        return Wildcard.EVENT.compile(pattern);
     }
 
     private static Predicate<String> cidr(String block) {

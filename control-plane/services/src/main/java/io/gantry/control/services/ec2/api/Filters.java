@@ -1,7 +1,7 @@
 package io.gantry.control.services.ec2.api;
 
+import io.gantry.common.model.Wildcard;
 import io.gantry.control.aws.Pages;
-import io.gantry.control.aws.core.Wildcard;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,16 +99,11 @@ final class Filters<S> {
                 filter.values().stream().allMatch(value -> value.length() <= MAX_VALUE_LENGTH),
                 "FilterLimitExceeded",
                 "The maximum length of a filter value is " + MAX_VALUE_LENGTH);
+        var patterns = filter.values().stream().map(Wildcard.FILTER::compile).toList();
         return row ->
                 values.apply(row)
-                        .anyMatch(
-                                value ->
-                                        filter.values().stream()
-                                                .anyMatch(
-                                                        pattern ->
-                                                                Wildcard.matches(
-                                                                        pattern,
-                                                                        value.toString())));
+                        .map(Object::toString)
+                        .anyMatch(value -> patterns.stream().anyMatch(each -> each.test(value)));
     }
 
     private Function<S, Stream<?>> tagValues(String key) {

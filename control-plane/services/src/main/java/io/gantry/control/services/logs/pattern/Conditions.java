@@ -1,5 +1,6 @@
 package io.gantry.control.services.logs.pattern;
 
+import io.gantry.common.model.Wildcard;
 import java.util.List;
 import java.util.function.DoublePredicate;
 import java.util.function.Predicate;
@@ -63,7 +64,7 @@ final class Conditions {
         if (in.accept("%")) {
             equal = in.regex();
         } else if (in.accept("\"")) {
-            equal = wildcard(in.quoted('"'));
+            equal = Wildcard.STAR.compile(in.quoted('"'));
         } else {
             String word = in.word("()}],&|=\"");
             if (NUMBER.matcher(word).matches()) {
@@ -73,7 +74,7 @@ final class Conditions {
                                 ? test.test(Double.parseDouble(value))
                                 : operator.equals("!=");
             }
-            equal = wildcard(word);
+            equal = Wildcard.STAR.compile(word);
         }
         return switch (operator) {
             case "=" -> equal;
@@ -90,28 +91,6 @@ final class Conditions {
             case "<=" -> value -> value <= bound;
             case ">" -> value -> value > bound;
             default -> value -> value >= bound;
-        };
-    }
-
-    /** Matches a whole value; an asterisk stands for any text. */
-    private static Predicate<String> wildcard(String pattern) {
-        String[] parts = pattern.split("\\*", -1);
-        if (parts.length == 1) {
-            return pattern::equals;
-        }
-        String suffix = parts[parts.length - 1];
-        return value -> {
-            int from = parts[0].length();
-            for (int i = 1; i < parts.length - 1; i++) {
-                int found = value.indexOf(parts[i], from);
-                if (found < 0) {
-                    return false;
-                }
-                from = found + parts[i].length();
-            }
-            return value.startsWith(parts[0])
-                    && value.endsWith(suffix)
-                    && from + suffix.length() <= value.length();
         };
     }
 }
