@@ -98,7 +98,13 @@ final class PagingCheck {
         for (int pages = 0; call != null; pages++) {
             assertThat(pages).as("pages").isLessThan(MAX_PAGES);
             Answer answer = send(call).assertSucceeded();
-            for (Object member : ((Map<?, ?>) answer.tree()).values()) {
+            var members = new ArrayList<Object>(((Map<?, ?>) answer.tree()).values());
+            for (SdkField<?> field : answer.response().sdkFields()) {
+                if (field.getValueOrDefault(answer.response()) instanceof Map<?, ?> keyed) {
+                    members.add(List.copyOf(keyed.entrySet()));
+                }
+            }
+            for (Object member : members) {
                 if (member instanceof List<?> page) {
                     assertThat(page.size()).as("rows of a page").isLessThanOrEqualTo(maxPageSize);
                     rows.addAll(page);
