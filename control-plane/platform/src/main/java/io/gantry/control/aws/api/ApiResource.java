@@ -49,6 +49,7 @@ public final class ApiResource<M> {
     private Function<M, @Nullable PolicyDocument> policy = _ -> null;
     private @Nullable BiFunction<Scope, String, Map<String, String>> inheritedTags;
     private @Nullable TagRules tagRules;
+    private @Nullable String arnKey;
     private List<String> members = List.of();
     private boolean global;
     private boolean hasRegion = true;
@@ -185,6 +186,12 @@ public final class ApiResource<M> {
         return this;
     }
 
+    /** Adds a condition key whose value is its ARN, also if it does not exist. */
+    public ApiResource<M> arnKey(String key) {
+        arnKey = key;
+        return this;
+    }
+
     /** Its own policy, if it has one, also decides the operations on it. */
     public ApiResource<M> policy(Function<M, @Nullable PolicyDocument> document) {
         policy = document;
@@ -217,7 +224,7 @@ public final class ApiResource<M> {
 
     /** The name in a name or ARN; null for an ARN of another region or tenant. */
     public @Nullable String nameIn(Scope scope, String nameOrArn) {
-        Arn arn = Arn.parse(nameOrArn.strip());
+        Arn arn = Arn.parse(nameOrArn.stripLeading());
         if (arn == null || !isArn(nameOrArn)) {
             return normalizer.apply(nameOrArn);
         }
@@ -276,6 +283,7 @@ public final class ApiResource<M> {
                         : scope.on(arn(scope.region(), row))
                                 .withResourceTags(row.tags())
                                 .with(conditions.apply(scope, row));
+        own = arnKey == null ? own : own.with(arnKey, own.resource());
         return inheritedTags == null ? own : own.withResourceTags(inheritedTags.apply(scope, name));
     }
 
