@@ -1,10 +1,15 @@
 package io.gantry.control.contract;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.control.aws.api.SdkModels;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.function.Executable;
+import software.amazon.awssdk.core.SdkResponse;
 
 /** Runs the checks of one example. Its set-up is repeated on a new node after each change. */
 final class Trial {
@@ -110,6 +115,14 @@ final class Trial {
     Answer send(Sandbox.Sender sender, Call variant) {
         Answer answer = sandbox.send(sender, variant);
         dirty |= (example.write && answer.succeeded()) || !answer.diff().changedTables().isEmpty();
+        if (answer.status() == 404 && answer.code().equals(example.failure)) {
+            // The checks treat the regular reply as an empty response.
+            var empty = (SdkResponse) SdkModels.response(variant.request().getClass(), Map.of());
+            return new Answer(200, Answer.OK, empty, answer.text(), answer.diff());
+        }
+        assertThat(example.failure != null && answer.succeeded())
+                .as("succeeded instead of %s", example.failure)
+                .isFalse();
         return answer;
     }
 }
