@@ -174,6 +174,24 @@ public final class Dispatcher {
         return new Exchange(request).call(caller, input);
     }
 
+    /** The same for the sender of another request, whose address and headers policies may test. */
+    public SdkPojo forward(Caller caller, SdkPojo input) {
+        Identity signer = caller.identity();
+        var anyService =
+                new Identity(
+                        signer.accessKey(), signer.region(), "", signer.role(), signer.owner());
+        var request =
+                new HttpRequest(
+                        "POST",
+                        "/",
+                        null,
+                        caller.headers(),
+                        new byte[0],
+                        caller.remote(),
+                        caller.secure());
+        return new Exchange(request).call(anyService, input);
+    }
+
     /** One request on its way to the reply. */
     private final class Exchange {
         private final long startNanos = System.nanoTime();

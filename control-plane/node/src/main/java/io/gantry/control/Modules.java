@@ -91,6 +91,7 @@ import io.gantry.control.services.ssm.SsmModule;
 import io.gantry.control.services.ssm.core.SsmState;
 import io.gantry.control.services.sts.StsModule;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
+import io.gantry.control.services.tagging.TaggingModule;
 import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -147,59 +148,64 @@ public final class Modules implements Schema.Source {
         var backup =
                 new BackupModule(node, new Authorizer(node.replica(), node.clock(), principals()));
         ecs.sessions().assign(backup.work());
-        return List.of(
-                ecs,
-                new EbsModule(node, new InstanceHosts()),
-                new CodeDeployModule(node, ecs),
-                new ScalingModule(node, scalingTiming),
-                new StsModule(
-                        node,
-                        new Authorizer(node.replica(), node.clock(), principals()),
-                        documents),
-                new Ec2Module(node, new Ec2Instances()),
-                new ElbModule(node, new InstancePorts(), dnsDomain),
-                new AcmModule(node, tls),
-                new EfsModule(node),
-                new AutoScalingModule(
-                        node, machines, (state, group) -> GroupWorkers.of(state, group).statuses()),
-                new Route53Module(node, ZoneUpdates.SOURCES),
-                new CloudMapModule(node),
-                new CloudWatchModule(node),
-                new EventBridgeModule(
-                        node,
-                        ecs.settings().hooks(),
-                        new Authorizer(node.replica(), node.clock(), principals())),
-                new SchedulerModule(node, ecs.settings().hooks()),
-                backup,
-                new AlarmModule(node),
-                new SnsModule(
-                        node,
-                        new SnsSettings(
-                                ecs.settings().endpoints().api(),
-                                ecs.settings().hooks()::address,
-                                policy -> EventPattern.parse(policy)::matches)),
-                new EcrModule(
-                        node,
-                        principals(),
-                        URI.create(ecs.settings().endpoints().api()),
-                        region ->
-                                Stream.concat(
-                                        TargetDefinitions.ofRules(region),
-                                        ScheduleTargets.taskDefinitions(region))),
-                new S3Module(
-                        node,
-                        new Authorizer(node.replica(), node.clock(), principals()),
-                        tls.hosts()),
-                new CloudFormationModule(
-                        node,
-                        new Authorizer(node.replica(), node.clock(), principals()),
-                        ecs.settings().hooks(),
-                        ecs.settings().endpoints().api()),
-                new SsmModule(node),
-                new ResticModule(node, InstanceHosts::isRegistered),
-                new IamModule(node),
-                new SecretsManagerModule(node),
-                new LogsModule(node));
+        List<ServiceModule> services =
+                List.of(
+                        ecs,
+                        new EbsModule(node, new InstanceHosts()),
+                        new CodeDeployModule(node, ecs),
+                        new ScalingModule(node, scalingTiming),
+                        new StsModule(
+                                node,
+                                new Authorizer(node.replica(), node.clock(), principals()),
+                                documents),
+                        new Ec2Module(node, new Ec2Instances()),
+                        new ElbModule(node, new InstancePorts(), dnsDomain),
+                        new AcmModule(node, tls),
+                        new EfsModule(node),
+                        new AutoScalingModule(
+                                node,
+                                machines,
+                                (state, group) -> GroupWorkers.of(state, group).statuses()),
+                        new Route53Module(node, ZoneUpdates.SOURCES),
+                        new CloudMapModule(node),
+                        new CloudWatchModule(node),
+                        new EventBridgeModule(
+                                node,
+                                ecs.settings().hooks(),
+                                new Authorizer(node.replica(), node.clock(), principals())),
+                        new SchedulerModule(node, ecs.settings().hooks()),
+                        backup,
+                        new AlarmModule(node),
+                        new SnsModule(
+                                node,
+                                new SnsSettings(
+                                        ecs.settings().endpoints().api(),
+                                        ecs.settings().hooks()::address,
+                                        policy -> EventPattern.parse(policy)::matches)),
+                        new EcrModule(
+                                node,
+                                principals(),
+                                URI.create(ecs.settings().endpoints().api()),
+                                region ->
+                                        Stream.concat(
+                                                TargetDefinitions.ofRules(region),
+                                                ScheduleTargets.taskDefinitions(region))),
+                        new S3Module(
+                                node,
+                                new Authorizer(node.replica(), node.clock(), principals()),
+                                tls.hosts()),
+                        new CloudFormationModule(
+                                node,
+                                new Authorizer(node.replica(), node.clock(), principals()),
+                                ecs.settings().hooks(),
+                                ecs.settings().endpoints().api()),
+                        new SsmModule(node),
+                        new ResticModule(node, InstanceHosts::isRegistered),
+                        new IamModule(node),
+                        new SecretsManagerModule(node),
+                        new LogsModule(node));
+        return Stream.concat(services.stream(), Stream.of(new TaggingModule(node, services)))
+                .toList();
     }
 
     /** The kinds of principal other than accounts themselves. */

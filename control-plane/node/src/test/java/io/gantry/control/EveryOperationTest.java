@@ -113,6 +113,13 @@ class EveryOperationTest {
                 Map.entry("logs", node.client(CloudWatchLogsClient.builder(), region, key)),
                 Map.entry(
                         "secretsmanager", node.client(SecretsManagerClient.builder(), region, key)),
+                Map.entry(
+                        "tagging",
+                        node.client(
+                                software.amazon.awssdk.services.resourcegroupstaggingapi
+                                        .ResourceGroupsTaggingApiClient.builder(),
+                                region,
+                                key)),
                 Map.entry("ssm", node.client(SsmClient.builder(), region, key)),
                 Map.entry("sts", node.client(StsClient.builder(), region, key)));
     }
@@ -195,7 +202,11 @@ class EveryOperationTest {
                                 .orElseThrow();
                 all.add(
                         new Operation(
-                                api.signingName().replace("monitoring", "cloudwatch") + ':' + name,
+                                api.signingName()
+                                                .replace("monitoring", "cloudwatch")
+                                                .replace("tagging", "tag")
+                                        + ':'
+                                        + name,
                                 method.getParameterTypes()[0],
                                 request -> method.invoke(client, request)));
             }

@@ -15,8 +15,9 @@ import software.amazon.awssdk.core.protocol.MarshallingType;
 /** Checks the pages and tokens of each read whose model has them, in one example per operation. */
 final class PagingCheck {
     private static final String SIZE =
-            "Max(Results|Items|Records|Keys|Uploads|Parts|Buckets)|Limit|PageSize";
-    private static final String TOKEN = "(?i)NextToken|ContinuationToken|.*Marker|StartRecord.*";
+            "Max(Results|Items|Records|Keys|Uploads|Parts|Buckets)|Limit|PageSize|ResourcesPerPage";
+    private static final String TOKEN =
+            "(?i)(Next|Continuation|Pagination)Token|.*Marker|StartRecord.*";
     private static final int MAX_PAGES = 500;
 
     private final Trial trial;
@@ -84,7 +85,7 @@ final class PagingCheck {
         boolean more = false;
         for (var token : tokens.entrySet()) {
             Object value = Models.get(answer.response(), token.getValue());
-            more |= value != null;
+            more |= value != null && !value.equals("");
             next = next.with(token.getKey(), value);
         }
         return more && !Objects.equals(Models.get(answer.response(), "IsTruncated"), false)

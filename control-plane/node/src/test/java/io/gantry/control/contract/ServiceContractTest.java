@@ -89,6 +89,7 @@ final class ServiceContractTest {
             QuotaCheck.run(contract, resource);
             if (resource.isTagged()) {
                 TagCheck.run(contract, resource);
+                TaggingApiCheck.run(contract, resource);
             }
         }
         Map<String, String> failures = contract.findings.failures();

@@ -58,15 +58,20 @@ public final class NodeCalls {
     /** The same as {@link #call} on this thread, which must be one that may block. */
     public <R extends SdkPojo> R callBlocking(
             Identity caller, SdkPojo request, Class<R> response, @Nullable String token) {
-        Binding bound = binding;
-        if (bound == null) {
-            throw AwsErrors.unavailable(STARTING);
-        }
+
         Map<String, String> headers =
                 token == null
                         ? Map.of("user-agent", USER_AGENT)
                         : Map.of("user-agent", USER_AGENT, CallTokens.INVOCATION, token);
-        return response.cast(bound.dispatcher().call(caller, request, headers));
+        return response.cast(dispatcher().call(caller, request, headers));
+    }
+
+    Dispatcher dispatcher() {
+        Binding bound = binding;
+        if (bound == null) {
+            throw AwsErrors.unavailable(STARTING);
+        }
+        return bound.dispatcher();
     }
 
     /** See {@link WebhookClient#post}. */

@@ -10,6 +10,7 @@ import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Token;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 
 /** Gives one request its caller and the state of the caller's account and region. */
 public final class RequestContext {
@@ -84,6 +85,13 @@ public final class RequestContext {
         var part = new RequestContext(node, caller, region, log.part(name));
         part.caughtUp = caughtUp;
         return part;
+    }
+
+    /**
+     * Calls another operation with the caller's rights; see {@link NodeCalls#call} for failures.
+     */
+    public SdkPojo forward(SdkPojo request) {
+        return node.calls().dispatcher().forward(caller, request);
     }
 
     public <M> Resources<M> resources(ResourceType<M> type) {

@@ -198,6 +198,10 @@ public final class ApiResource<M> {
         return this;
     }
 
+    public boolean isGlobal() {
+        return global;
+    }
+
     public String type() {
         return type;
     }

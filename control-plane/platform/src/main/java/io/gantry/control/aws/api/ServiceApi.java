@@ -184,8 +184,12 @@ public final class ServiceApi {
         return unsupported;
     }
 
-    /** Only CloudWatch's actions are not named after the signing name. */
+    /** Most actions are named after the signing name. */
     String actionPrefix() {
-        return protocol.signingName().equals("monitoring") ? "cloudwatch" : protocol.signingName();
+        return switch (protocol.signingName()) {
+            case "monitoring" -> "cloudwatch";
+            case "tagging" -> "tag";
+            default -> protocol.signingName();
+        };
     }
 }

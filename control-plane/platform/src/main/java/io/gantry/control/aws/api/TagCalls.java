@@ -1,5 +1,6 @@
 package io.gantry.control.aws.api;
 
+import io.gantry.control.aws.Scope;
 import io.gantry.control.kernel.resource.Resource;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +59,14 @@ public record TagCalls<M>(
                                 "TagKeys",
                                 "TagKeyList",
                                 "RemoveTagKeys"));
+    }
+
+    public SdkPojo tagRequest(Scope scope, String arn, Map<String, String> tags) {
+        return tag.of(arn, resource.get(scope, arn), tags);
+    }
+
+    public SdkPojo untagRequest(Scope scope, String arn, List<String> keys) {
+        return untag.of(arn, resource.get(scope, arn), keys);
     }
 
     private static SdkPojo request(

@@ -66,7 +66,7 @@ final class GeneralPolicyCatalog {
                                 "secretsmanager:Describe* GetResourcePolicy List* ssm:Describe* Get* List*",
                                 "elasticfilesystem:Describe* ListTagsForResource",
                                 "backup:Describe* Get* List* scheduler:Get* List* sns:Get* List*",
-                                "sts:GetAccessKeyInfo GetCallerIdentity GetSessionToken")),
+                                "sts:GetAccessKeyInfo GetCallerIdentity GetSessionToken tag:Get*")),
                 policy("IAMFullAccess", Allow.of("iam:*")),
                 policy("IAMReadOnlyAccess", Allow.of(IAM_READ)));
     }

@@ -1,0 +1,24 @@
+package io.gantry.control.services.tagging;
+
+import io.gantry.common.wire.Api;
+import io.gantry.control.aws.ErrorType;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.api.ApiCatalog;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.api.ServiceModule;
+import java.util.List;
+
+/** Serves the Resource Groups Tagging API for the resources that other modules declare. */
+public record TaggingModule(NodeContext node, List<ServiceModule> others) implements ServiceModule {
+    static final ErrorType INVALID = new ErrorType("InvalidParameterException");
+
+    @Override
+    public List<ServiceApi> services() {
+        var catalog = new ApiCatalog(others);
+        Api protocol = Api.json("tagging", "ResourceGroupsTaggingAPI_20170126");
+        var service = ServiceApi.regional(node, protocol).rejectsWith(INVALID);
+        new TagSearch(catalog.resources()).declare(service);
+        new TagChanges(catalog.tagCalls()).declare(service);
+        return List.of(service);
+    }
+}
