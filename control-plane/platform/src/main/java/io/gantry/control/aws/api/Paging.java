@@ -24,9 +24,17 @@ import software.amazon.awssdk.core.SdkPojo;
  */
 public record Paging(
         int defaultSize, int maxSize, ErrorType invalidToken, @Nullable ErrorType invalidSize) {
-    private static final Set<String> TOKENS = Set.of("nexttoken", "marker", "paginationtoken");
+    private static final Set<String> TOKENS =
+            Set.of("nexttoken", "marker", "paginationtoken", "continuationtoken");
     private static final Set<String> SIZES =
-            Set.of("maxresults", "maxitems", "maxrecords", "pagesize", "limit", "resourcesperpage");
+            Set.of(
+                    "maxresults",
+                    "maxitems",
+                    "maxrecords",
+                    "pagesize",
+                    "limit",
+                    "resourcesperpage",
+                    "maxbuckets");
 
     /** Pages of at most {@code size} rows, which is also the default. */
     public Paging(int size, ErrorType invalid) {
