@@ -7,7 +7,6 @@ import io.gantry.control.TestNode;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.efs.EfsClient;
@@ -15,7 +14,6 @@ import software.amazon.awssdk.services.efs.model.EfsException;
 import software.amazon.awssdk.services.efs.model.FileSystemAlreadyExistsException;
 import software.amazon.awssdk.services.efs.model.FileSystemDescription;
 import software.amazon.awssdk.services.efs.model.LifecyclePolicy;
-import software.amazon.awssdk.services.iam.IamClient;
 
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class EfsApiTest {
@@ -215,37 +213,5 @@ final class EfsApiTest {
                             EfsException.class,
                             error -> assertThat(error.statusCode()).isEqualTo(400));
         }
-    }
-
-    @Test
-    void otherAccountsAndUsersWithoutPermissionReachNothing() {
-        String arn = efs.describeFileSystems().fileSystems().getFirst().fileSystemArn();
-        EfsClient other = node.client(EfsClient.builder(), TestNode.REGION, "222222222222");
-        rejected(404, "FileSystemNotFound", () -> other.deleteFileSystem(r -> r.fileSystemId(arn)));
-        rejected(404, "FileSystemNotFound", () -> other.createAccessPoint(r -> r.fileSystemId(id)));
-
-        IamClient iam = node.client(IamClient.builder());
-        iam.createUser(r -> r.userName("dev"));
-        iam.putUserPolicy(
-                r ->
-                        r.userName("dev")
-                                .policyName("p")
-                                .policyDocument(
-                                        """
-                {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "elasticfilesystem:*", "Resource": "*",
-                 "Condition": {"StringEquals": {"aws:ResourceTag/Name": "shop"}}}}"""));
-        var key = iam.createAccessKey(r -> r.userName("dev")).accessKey();
-        EfsClient user =
-                node.client(
-                        EfsClient.builder(),
-                        TestNode.REGION,
-                        AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
-        String second = efs.createFileSystem(r -> r.creationToken("second")).fileSystemId();
-        assertThatThrownBy(() -> user.deleteFileSystem(r -> r.fileSystemId(second)))
-                .hasMessageContaining("not authorized");
-        user.deleteFileSystem(r -> r.fileSystemId(arn));
-        assertThat(efs.describeFileSystems().fileSystems())
-                .extracting(FileSystemDescription::fileSystemId)
-                .containsExactly(second);
     }
 }

@@ -2,12 +2,10 @@ package io.gantry.control.services.efs;
 
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.services.efs.api.AccessPointApi;
-import io.gantry.control.services.efs.api.EfsPermissions;
-import io.gantry.control.services.efs.api.EfsTags;
+import io.gantry.control.services.efs.api.EfsResources;
 import io.gantry.control.services.efs.api.FileSystemApi;
 import io.gantry.control.services.efs.api.FileSystemPolicyApi;
 import io.gantry.control.services.efs.api.MountTargetApi;
@@ -17,18 +15,13 @@ import java.util.List;
 /** Serves Elastic File System. */
 public record EfsModule(NodeContext node) implements ServiceModule {
     @Override
-    public List<Api> apis() {
-        var operations = new Operations(node, Api.restJson(EfsState.SERVICE));
-        FileSystemApi.serve(operations);
-        FileSystemPolicyApi.serve(operations);
-        AccessPointApi.serve(operations);
-        MountTargetApi.serve(operations);
-        EfsTags.serve(operations);
-        return List.of(operations.api());
-    }
-
-    @Override
-    public Permissions permissions() {
-        return EfsPermissions.declare();
+    public List<ServiceApi> services() {
+        var service = ServiceApi.regional(node, Api.restJson(EfsState.SERVICE));
+        EfsResources.declare(service);
+        FileSystemApi.declare(service);
+        FileSystemPolicyApi.declare(service);
+        AccessPointApi.declare(service);
+        MountTargetApi.declare(service);
+        return List.of(service);
     }
 }

@@ -1,50 +1,47 @@
 package io.gantry.control.services.efs.api;
 
+import static io.gantry.control.services.efs.api.EfsResources.ACCESS_POINT;
+import static io.gantry.control.services.efs.api.EfsResources.BAD_REQUEST;
+import static io.gantry.control.services.efs.api.EfsResources.FILE_SYSTEM;
+import static io.gantry.control.services.efs.api.EfsResources.PAGING;
 import static io.gantry.control.services.efs.core.EfsState.ACCESS_POINTS;
 import static java.util.Objects.requireNonNullElse;
 
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.SdkTags;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.efs.core.EfsState;
 import java.util.List;
 import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.efs.model.AccessPointAlreadyExistsException;
 import software.amazon.awssdk.services.efs.model.AccessPointDescription;
 import software.amazon.awssdk.services.efs.model.CreateAccessPointRequest;
 import software.amazon.awssdk.services.efs.model.CreateAccessPointResponse;
 import software.amazon.awssdk.services.efs.model.DeleteAccessPointRequest;
-import software.amazon.awssdk.services.efs.model.DeleteAccessPointResponse;
 import software.amazon.awssdk.services.efs.model.DescribeAccessPointsRequest;
 import software.amazon.awssdk.services.efs.model.DescribeAccessPointsResponse;
 import software.amazon.awssdk.services.efs.model.LifeCycleState;
 import software.amazon.awssdk.services.efs.model.RootDirectory;
+import software.amazon.awssdk.services.efs.model.Tag;
 
 /** Serves access points. */
 public final class AccessPointApi {
     private AccessPointApi() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(CreateAccessPointRequest.class, AccessPointApi::create)
-                .reads(DescribeAccessPointsRequest.class, AccessPointApi::list)
-                .writes(
-                        DeleteAccessPointRequest.class,
-                        (context, request) -> {
-                            context.resources(ACCESS_POINTS)
-                                    .delete(EfsRequests.id(context, request.accessPointId()));
-                            return DeleteAccessPointResponse.builder().build();
-                        });
+    public static void declare(ServiceApi service) {
+        // Both its own action and the tag action are needed on the file system.
+        service.write(CreateAccessPointRequest.class, AccessPointApi::create).creates(FILE_SYSTEM);
+        service.read(DescribeAccessPointsRequest.class, AccessPointApi::list)
+                .on(FILE_SYSTEM)
+                .on(ACCESS_POINT);
+        service.writeVoid(DeleteAccessPointRequest.class, ACCESS_POINT::delete).on(ACCESS_POINT);
     }
 
-    static Resource<AccessPointDescription> get(RequestContext context, String idOrArn) {
-        return context.resources(ACCESS_POINTS).get(EfsRequests.id(context, idOrArn));
-    }
-
-    private static CreateAccessPointResponse create(
-            RequestContext context, CreateAccessPointRequest request) {
+    private static SdkPojo create(RequestContext context, CreateAccessPointRequest request) {
         var existing = ACCESS_POINTS.findByName(context.state(), request.clientToken());
         if (existing != null && context.earlierReply() == null) {
             throw AccessPointAlreadyExistsException.builder()
@@ -57,13 +54,13 @@ public final class AccessPointApi {
         RootDirectory root =
                 requireNonNullElse(request.rootDirectory(), RootDirectory.builder().build());
         String path = requireNonNullElse(root.path(), "/");
-        EfsRequests.require(path.indexOf('\0') < 0, "The path of the root directory contains NUL.");
-        String id = EfsRequests.newId(context, "fsap");
-        String fileSystemId = EfsRequests.id(context, request.fileSystemId());
+        BAD_REQUEST.unless(path.indexOf('\0') < 0, "The path of the root directory contains NUL.");
+        String id = EfsResources.newId(context, "fsap");
+        String fileSystemId = FILE_SYSTEM.get(context, request).id();
         AccessPointDescription description =
                 AccessPointDescription.builder()
                         .accessPointId(id)
-                        .accessPointArn(context.arn(EfsState.SERVICE, "access-point/" + id))
+                        .accessPointArn(ACCESS_POINT.arn(context.region(), id))
                         .clientToken(request.clientToken())
                         .fileSystemId(fileSystemId)
                         .ownerId(context.region().account())
@@ -86,30 +83,27 @@ public final class AccessPointApi {
         return row.model().toBuilder()
                 .lifeCycleState(LifeCycleState.AVAILABLE)
                 .name(row.tags().get("Name"))
-                .tags(EfsTags.of(row))
+                .tags(SdkTags.of(row.tags(), Tag::builder))
                 .build();
     }
 
-    private static DescribeAccessPointsResponse list(
-            RequestContext context, DescribeAccessPointsRequest request) {
+    private static SdkPojo list(RequestContext context, DescribeAccessPointsRequest request) {
         Stream<Resource<AccessPointDescription>> rows;
         if (request.accessPointId() != null) {
-            EfsRequests.require(
+            BAD_REQUEST.unless(
                     request.fileSystemId() == null,
                     "Only one of AccessPointId and FileSystemId can be specified.");
-            rows = Stream.of(get(context, request.accessPointId()));
+            rows = Stream.of(ACCESS_POINT.get(context, request));
         } else if (request.fileSystemId() != null) {
             rows =
                     EfsState.childrenOf(
-                            context.state(),
-                            ACCESS_POINTS,
-                            FileSystemApi.get(context, request.fileSystemId()).id());
+                            context.state(), ACCESS_POINTS, FILE_SYSTEM.get(context, request).id());
         } else {
             rows = context.resources(ACCESS_POINTS).list("");
         }
-        var page = EfsRequests.page(rows, Resource::id, request.maxResults(), request.nextToken());
+        var page = PAGING.page(request, rows);
         return DescribeAccessPointsResponse.builder()
-                .accessPoints(page.rows().stream().map(AccessPointApi::describe).toList())
+                .accessPoints(page.map(AccessPointApi::describe))
                 .nextToken(page.nextToken())
                 .build();
     }

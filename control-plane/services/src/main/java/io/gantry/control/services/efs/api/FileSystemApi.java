@@ -1,14 +1,17 @@
 package io.gantry.control.services.efs.api;
 
-import static io.gantry.control.services.efs.api.EfsRequests.require;
+import static io.gantry.control.services.efs.api.EfsResources.BAD_REQUEST;
+import static io.gantry.control.services.efs.api.EfsResources.FILE_SYSTEM;
+import static io.gantry.control.services.efs.api.EfsResources.PAGING;
 import static io.gantry.control.services.efs.core.EfsState.FILE_SYSTEMS;
 import static java.util.Objects.requireNonNullElse;
 
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.SdkTags;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.Zones;
 import io.gantry.control.services.efs.core.EfsState;
@@ -18,10 +21,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.efs.model.CreateFileSystemRequest;
 import software.amazon.awssdk.services.efs.model.CreateFileSystemResponse;
 import software.amazon.awssdk.services.efs.model.DeleteFileSystemRequest;
-import software.amazon.awssdk.services.efs.model.DeleteFileSystemResponse;
 import software.amazon.awssdk.services.efs.model.DescribeFileSystemsRequest;
 import software.amazon.awssdk.services.efs.model.DescribeFileSystemsResponse;
 import software.amazon.awssdk.services.efs.model.FileSystemAlreadyExistsException;
@@ -40,29 +43,31 @@ import software.amazon.awssdk.services.efs.model.UpdateFileSystemResponse;
 public final class FileSystemApi {
     private FileSystemApi() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(CreateFileSystemRequest.class, FileSystemApi::create)
-                .reads(DescribeFileSystemsRequest.class, FileSystemApi::list)
-                .writes(UpdateFileSystemRequest.class, FileSystemApi::update)
-                .writes(UpdateFileSystemProtectionRequest.class, FileSystemApi::protect)
-                .writes(DeleteFileSystemRequest.class, FileSystemApi::delete);
-    }
-
-    static Resource<StoredFileSystem> get(RequestContext context, String idOrArn) {
-        return context.resources(FILE_SYSTEMS).get(EfsRequests.id(context, idOrArn));
+    public static void declare(ServiceApi service) {
+        service.write(CreateFileSystemRequest.class, FileSystemApi::create)
+                .creates(FILE_SYSTEM)
+                .condition(
+                        "elasticfilesystem:Encrypted",
+                        request -> Boolean.TRUE.equals(request.encrypted()))
+                .withoutEffect("Encrypted", "KmsKeyId", "PerformanceMode")
+                .withoutEffect("ThroughputMode", "ProvisionedThroughputInMibps");
+        service.read(DescribeFileSystemsRequest.class, FileSystemApi::list).on(FILE_SYSTEM);
+        service.write(UpdateFileSystemRequest.class, FileSystemApi::update)
+                .on(FILE_SYSTEM)
+                .withoutEffect("ThroughputMode", "ProvisionedThroughputInMibps");
+        service.write(UpdateFileSystemProtectionRequest.class, FileSystemApi::protect)
+                .on(FILE_SYSTEM)
+                .withoutEffect("ReplicationOverwriteProtection");
+        service.writeVoid(DeleteFileSystemRequest.class, FileSystemApi::delete).on(FILE_SYSTEM);
     }
 
     static Resource<StoredFileSystem> change(
-            RequestContext context, String idOrArn, UnaryOperator<StoredFileSystem> change) {
-        return context.resources(FILE_SYSTEMS)
-                .update(
-                        EfsRequests.id(context, idOrArn),
-                        row -> row.withModel(change.apply(row.model())));
+            RequestContext context, SdkPojo request, UnaryOperator<StoredFileSystem> change) {
+        return FILE_SYSTEM.update(
+                context, request, row -> row.withModel(change.apply(row.model())));
     }
 
-    private static CreateFileSystemResponse create(
-            RequestContext context, CreateFileSystemRequest request) {
+    private static SdkPojo create(RequestContext context, CreateFileSystemRequest request) {
         String token = request.creationToken();
         var existing = FILE_SYSTEMS.findByName(context.state(), token);
         if (existing != null && context.earlierReply() == null) {
@@ -74,15 +79,15 @@ public final class FileSystemApi {
                     .build();
         }
         boolean encrypted = Boolean.TRUE.equals(request.encrypted());
-        require(encrypted || request.kmsKeyId() == null, "KmsKeyId requires Encrypted.");
-        String id = EfsRequests.newId(context, "fs");
+        BAD_REQUEST.unless(encrypted || request.kmsKeyId() == null, "KmsKeyId requires Encrypted.");
+        String id = EfsResources.newId(context, "fs");
         String zone = request.availabilityZoneName();
         FileSystemDescription description =
                 ModelCopy.into(
                                 FileSystemDescription.builder(),
                                 request.toBuilder().tags((List<Tag>) null).build())
                         .fileSystemId(id)
-                        .fileSystemArn(context.arn(EfsState.SERVICE, "file-system/" + id))
+                        .fileSystemArn(FILE_SYSTEM.arn(context.region(), id))
                         .ownerId(context.region().account())
                         .encrypted(encrypted)
                         .performanceMode(
@@ -113,7 +118,7 @@ public final class FileSystemApi {
     }
 
     private static void validateThroughput(FileSystemDescription description) {
-        require(
+        BAD_REQUEST.unless(
                 (description.throughputMode() == ThroughputMode.PROVISIONED)
                         == (description.provisionedThroughputInMibps() != null),
                 "ProvisionedThroughputInMibps must be set if, and only if, ThroughputMode is provisioned.");
@@ -132,73 +137,62 @@ public final class FileSystemApi {
                                         .count())
                 // The member is required; nothing measures it.
                 .sizeInBytes(size -> size.value(0L))
-                .tags(EfsTags.of(row))
+                .tags(SdkTags.of(row.tags(), Tag::builder))
                 .build();
     }
 
-    private static DescribeFileSystemsResponse list(
-            RequestContext context, DescribeFileSystemsRequest request) {
-        String token = request.creationToken();
-        Stream<Resource<StoredFileSystem>> rows =
+    private static SdkPojo list(RequestContext context, DescribeFileSystemsRequest request) {
+        var rows =
                 request.fileSystemId() == null
-                        ? context.resources(FILE_SYSTEMS).list("")
-                        : Stream.of(get(context, request.fileSystemId()));
-        var page =
-                EfsRequests.page(
-                        rows.filter(
-                                row ->
-                                        token == null
-                                                || token.equals(
-                                                        row.model().description().creationToken())),
-                        Resource::id,
-                        request.maxItems(),
-                        request.marker());
+                        ? FILE_SYSTEM.list(context.scope())
+                        : Stream.of(FILE_SYSTEM.get(context, request));
+        String token = request.creationToken();
+        if (token != null) {
+            rows = rows.filter(row -> token.equals(row.model().description().creationToken()));
+        }
+        var page = PAGING.page(request, rows);
         return DescribeFileSystemsResponse.builder()
-                .fileSystems(page.rows().stream().map(row -> describe(context, row)).toList())
+                .fileSystems(page.map(row -> describe(context, row)))
                 .marker(request.marker())
                 .nextMarker(page.nextToken())
                 .build();
     }
 
-    private static UpdateFileSystemResponse update(
-            RequestContext context, UpdateFileSystemRequest request) {
-        var stored =
-                change(
-                        context,
-                        request.fileSystemId(),
-                        row -> {
-                            FileSystemDescription old = row.description();
-                            ThroughputMode mode =
-                                    requireNonNullElse(
-                                            request.throughputMode(), old.throughputMode());
-                            Double provisioned = request.provisionedThroughputInMibps();
-                            if (provisioned == null && mode == ThroughputMode.PROVISIONED) {
-                                provisioned = old.provisionedThroughputInMibps();
-                            }
-                            FileSystemDescription changed =
-                                    old.toBuilder()
-                                            .throughputMode(mode)
-                                            .provisionedThroughputInMibps(provisioned)
-                                            .build();
-                            validateThroughput(changed);
-                            return row.withDescription(changed);
-                        });
+    private static SdkPojo update(RequestContext context, UpdateFileSystemRequest request) {
+        var stored = change(context, request, row -> withThroughput(row, request));
         return ModelCopy.into(UpdateFileSystemResponse.builder(), describe(context, stored))
                 .build();
     }
 
-    private static UpdateFileSystemProtectionResponse protect(
+    private static StoredFileSystem withThroughput(
+            StoredFileSystem row, UpdateFileSystemRequest request) {
+        FileSystemDescription old = row.description();
+        ThroughputMode mode = requireNonNullElse(request.throughputMode(), old.throughputMode());
+        Double provisioned = request.provisionedThroughputInMibps();
+        if (provisioned == null && mode == ThroughputMode.PROVISIONED) {
+            provisioned = old.provisionedThroughputInMibps();
+        }
+        FileSystemDescription changed =
+                old.toBuilder()
+                        .throughputMode(mode)
+                        .provisionedThroughputInMibps(provisioned)
+                        .build();
+        validateThroughput(changed);
+        return row.withDescription(changed);
+    }
+
+    private static SdkPojo protect(
             RequestContext context, UpdateFileSystemProtectionRequest request) {
         var wanted =
                 requireNonNullElse(
                         request.replicationOverwriteProtection(),
                         ReplicationOverwriteProtection.ENABLED);
-        require(
+        BAD_REQUEST.unless(
                 wanted != ReplicationOverwriteProtection.REPLICATING,
                 "ReplicationOverwriteProtection must be ENABLED or DISABLED.");
         change(
                 context,
-                request.fileSystemId(),
+                request,
                 row ->
                         row.withDescription(
                                 row.description().toBuilder()
@@ -212,15 +206,13 @@ public final class FileSystemApi {
                 .build();
     }
 
-    private static DeleteFileSystemResponse delete(
-            RequestContext context, DeleteFileSystemRequest request) {
+    private static void delete(RequestContext context, DeleteFileSystemRequest request) {
         if (context.earlierReply() == null) {
-            String id = get(context, request.fileSystemId()).id();
+            String id = FILE_SYSTEM.get(context, request).id();
             context.commit(
                     new FileSystemDeletions.DeleteFileSystem(
                             new FileSystemKey(
                                     context.region().account(), context.region().region(), id)));
         }
-        return DeleteFileSystemResponse.builder().build();
     }
 }

@@ -1,15 +1,16 @@
 package io.gantry.control.services.efs.api;
 
-import static io.gantry.control.services.efs.api.EfsRequests.require;
+import static io.gantry.control.services.efs.api.EfsResources.BAD_REQUEST;
+import static io.gantry.control.services.efs.api.EfsResources.FILE_SYSTEM;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.policy.MalformedPolicyException;
 import io.gantry.control.aws.policy.PolicyDocument;
 import java.util.List;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.efs.model.DeleteFileSystemPolicyRequest;
-import software.amazon.awssdk.services.efs.model.DeleteFileSystemPolicyResponse;
 import software.amazon.awssdk.services.efs.model.DescribeBackupPolicyRequest;
 import software.amazon.awssdk.services.efs.model.DescribeBackupPolicyResponse;
 import software.amazon.awssdk.services.efs.model.DescribeFileSystemPolicyRequest;
@@ -29,87 +30,81 @@ import software.amazon.awssdk.services.efs.model.Status;
 public final class FileSystemPolicyApi {
     private FileSystemPolicyApi() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(PutLifecycleConfigurationRequest.class, FileSystemPolicyApi::putLifecycle)
-                .reads(
-                        DescribeLifecycleConfigurationRequest.class,
-                        (context, request) ->
-                                DescribeLifecycleConfigurationResponse.builder()
-                                        .lifecyclePolicies(
-                                                FileSystemApi.get(context, request.fileSystemId())
-                                                        .model()
-                                                        .lifecycle())
-                                        .build())
-                .writes(PutBackupPolicyRequest.class, FileSystemPolicyApi::putBackup)
-                .reads(DescribeBackupPolicyRequest.class, FileSystemPolicyApi::describeBackup)
-                .writes(PutFileSystemPolicyRequest.class, FileSystemPolicyApi::put)
-                .reads(DescribeFileSystemPolicyRequest.class, FileSystemPolicyApi::describe)
-                .writes(
-                        DeleteFileSystemPolicyRequest.class,
-                        (context, request) -> {
-                            FileSystemApi.change(
-                                    context, request.fileSystemId(), row -> row.withPolicy(null));
-                            return DeleteFileSystemPolicyResponse.builder().build();
-                        });
+    public static void declare(ServiceApi service) {
+        service.write(PutLifecycleConfigurationRequest.class, FileSystemPolicyApi::putLifecycle)
+                .on(FILE_SYSTEM)
+                .withoutEffect("LifecyclePolicies");
+        service.read(DescribeLifecycleConfigurationRequest.class, FileSystemPolicyApi::lifecycle)
+                .on(FILE_SYSTEM);
+        service.write(PutBackupPolicyRequest.class, FileSystemPolicyApi::putBackup).on(FILE_SYSTEM);
+        service.read(DescribeBackupPolicyRequest.class, FileSystemPolicyApi::describeBackup)
+                .on(FILE_SYSTEM);
+        service.write(PutFileSystemPolicyRequest.class, FileSystemPolicyApi::put)
+                .on(FILE_SYSTEM)
+                .withoutEffect("BypassPolicyLockoutSafetyCheck");
+        service.read(DescribeFileSystemPolicyRequest.class, FileSystemPolicyApi::describe)
+                .on(FILE_SYSTEM);
+        service.writeVoid(DeleteFileSystemPolicyRequest.class, FileSystemPolicyApi::delete)
+                .on(FILE_SYSTEM);
     }
 
-    private static PutLifecycleConfigurationResponse putLifecycle(
+    private static SdkPojo putLifecycle(
             RequestContext context, PutLifecycleConfigurationRequest request) {
         List<LifecyclePolicy> policies = request.lifecyclePolicies();
         for (LifecyclePolicy policy : policies) {
-            require(
+            BAD_REQUEST.unless(
                     policy.sdkFields().stream()
                                     .filter(field -> field.getValueOrDefault(policy) != null)
                                     .count()
                             == 1,
                     "Each lifecycle policy must have exactly one transition.");
         }
-        FileSystemApi.change(context, request.fileSystemId(), row -> row.withLifecycle(policies));
+        FileSystemApi.change(context, request, row -> row.withLifecycle(policies));
         return PutLifecycleConfigurationResponse.builder().lifecyclePolicies(policies).build();
     }
 
-    private static PutBackupPolicyResponse putBackup(
-            RequestContext context, PutBackupPolicyRequest request) {
+    private static SdkPojo lifecycle(
+            RequestContext context, DescribeLifecycleConfigurationRequest request) {
+        return DescribeLifecycleConfigurationResponse.builder()
+                .lifecyclePolicies(FILE_SYSTEM.get(context, request).model().lifecycle())
+                .build();
+    }
+
+    private static SdkPojo putBackup(RequestContext context, PutBackupPolicyRequest request) {
         Status status = request.backupPolicy().status();
-        require(
+        BAD_REQUEST.unless(
                 status == Status.ENABLED || status == Status.DISABLED,
                 "The status of a backup policy must be ENABLED or DISABLED.");
         FileSystemApi.change(
-                context,
-                request.fileSystemId(),
-                row -> row.withAutomaticBackups(status == Status.ENABLED));
+                context, request, row -> row.withAutomaticBackups(status == Status.ENABLED));
         return PutBackupPolicyResponse.builder().backupPolicy(request.backupPolicy()).build();
     }
 
-    private static DescribeBackupPolicyResponse describeBackup(
+    private static SdkPojo describeBackup(
             RequestContext context, DescribeBackupPolicyRequest request) {
-        boolean enabled =
-                FileSystemApi.get(context, request.fileSystemId()).model().automaticBackups();
+        boolean enabled = FILE_SYSTEM.get(context, request).model().automaticBackups();
         return DescribeBackupPolicyResponse.builder()
                 .backupPolicy(policy -> policy.status(enabled ? Status.ENABLED : Status.DISABLED))
                 .build();
     }
 
-    private static PutFileSystemPolicyResponse put(
-            RequestContext context, PutFileSystemPolicyRequest request) {
+    private static SdkPojo put(RequestContext context, PutFileSystemPolicyRequest request) {
         try {
             PolicyDocument.parse("policy", request.policy(), PolicyDocument.Kind.RESOURCE);
         } catch (MalformedPolicyException malformed) {
             throw AwsErrors.of("InvalidPolicyException", String.valueOf(malformed.getMessage()));
         }
         var stored =
-                FileSystemApi.change(
-                        context, request.fileSystemId(), row -> row.withPolicy(request.policy()));
+                FileSystemApi.change(context, request, row -> row.withPolicy(request.policy()));
         return PutFileSystemPolicyResponse.builder()
                 .fileSystemId(stored.id())
                 .policy(request.policy())
                 .build();
     }
 
-    private static DescribeFileSystemPolicyResponse describe(
+    private static SdkPojo describe(
             RequestContext context, DescribeFileSystemPolicyRequest request) {
-        var row = FileSystemApi.get(context, request.fileSystemId());
+        var row = FILE_SYSTEM.get(context, request);
         if (row.model().policy() == null) {
             throw AwsErrors.of(
                     "PolicyNotFound", "File system '%s' has no policy.".formatted(row.id()));
@@ -118,5 +113,9 @@ public final class FileSystemPolicyApi {
                 .fileSystemId(row.id())
                 .policy(row.model().policy())
                 .build();
+    }
+
+    private static void delete(RequestContext context, DeleteFileSystemPolicyRequest request) {
+        FileSystemApi.change(context, request, row -> row.withPolicy(null));
     }
 }
