@@ -2,24 +2,20 @@ package io.gantry.control.services.ecr;
 
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.Authorizer;
-import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.TransferEndpoint;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.auth.PrincipalSource;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.ecr.api.EcrPermissions;
 import io.gantry.control.services.ecr.api.EcrRequests;
-import io.gantry.control.services.ecr.api.Images;
-import io.gantry.control.services.ecr.api.Registries;
-import io.gantry.control.services.ecr.api.Repositories;
-import io.gantry.control.services.ecr.api.RepositoryPolicies;
-import io.gantry.control.services.ecr.api.RepositoryTags;
+import io.gantry.control.services.ecr.api.ImageApi;
+import io.gantry.control.services.ecr.api.RegistryApi;
+import io.gantry.control.services.ecr.api.RepositoryApi;
+import io.gantry.control.services.ecr.api.RepositoryPolicyApi;
 import io.gantry.control.services.ecr.controller.LifecycleLoop;
 import io.gantry.control.services.ecr.core.EcrState;
 import io.gantry.control.services.ecr.registry.RegistryEndpoint;
@@ -46,28 +42,17 @@ public record EcrModule(
     }
 
     @Override
-    public List<Api> apis() {
-        var operations =
-                new Operations(
-                        node,
-                        Api.json("ecr", "AmazonEC2ContainerRegistry_V20150921")
-                                .violations(
-                                        all ->
-                                                AwsErrors.of(
-                                                        "InvalidParameterException",
-                                                        String.join("; ", all))));
+    public List<ServiceApi> services() {
+        Api protocol =
+                Api.json("ecr", "AmazonEC2ContainerRegistry_V20150921")
+                        .violations(all -> EcrRequests.INVALID.apply(String.join("; ", all)));
+        var service = ServiceApi.regional(node, protocol);
         var requests = new EcrRequests(access(), url);
-        new Registries(requests).serve(operations);
-        new Repositories(requests).serve(operations);
-        new RepositoryPolicies(requests).serve(operations);
-        new Images(requests).serve(operations);
-        RepositoryTags.serve(operations);
-        return List.of(operations.api());
-    }
-
-    @Override
-    public Permissions permissions() {
-        return EcrPermissions.declare();
+        new RegistryApi(requests).declare(service);
+        new RepositoryApi(requests).declare(service);
+        new RepositoryPolicyApi(requests).declare(service);
+        new ImageApi(requests).declare(service);
+        return List.of(service);
     }
 
     @Override

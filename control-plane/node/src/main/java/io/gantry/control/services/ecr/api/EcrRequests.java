@@ -2,10 +2,15 @@ package io.gantry.control.services.ecr.api;
 
 import io.gantry.common.check.Check;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.ForeignAccounts;
-import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.Paging;
+import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.ecr.core.EcrState;
 import io.gantry.control.services.ecr.core.RepositoryId;
@@ -24,12 +29,34 @@ import software.amazon.awssdk.core.SdkPojo;
  * @param url where clients reach the API port
  */
 public record EcrRequests(RepositoryAccess access, URI url) {
-    static RuntimeException invalid(String message) {
-        return AwsErrors.of("InvalidParameterException", message);
+    public static final ErrorType INVALID = new ErrorType("InvalidParameterException");
+    static final Paging PAGING = new Paging(100, 1_000, INVALID, INVALID);
+    static final ApiResource<RepositoryRow> REPOSITORY =
+            ApiResource.of(EcrState.REPOSITORIES, "ecr:repository", "repository/")
+                    .namedBy("repositoryName")
+                    .tags(
+                            new TagRules(
+                                            "ecr:TagResource",
+                                            new ErrorType("InvalidTagParameterException"))
+                                    .tooMany(new ErrorType("TooManyTagsException")));
+
+    /**
+     * Needs its action on the request's repositories, which may be in another account's registry.
+     * {@link #open} authorizes again, with the tags and the policy of the row that it finds.
+     */
+    static Operation<?> onRepository(Operation<?> operation) {
+        return operation.on(REPOSITORY, EcrRequests::arns);
     }
 
-    static Pages pages(@Nullable Integer maxResults, @Nullable String nextToken, List<?> filters) {
-        return Pages.of(EcrRequests::invalid, 100, 1_000, maxResults, nextToken, filters);
+    private static List<String> arns(Scope scope, SdkPojo request) {
+        String account = RequestMembers.text(request, "registryId");
+        AccountRegion registry =
+                AccountRegion.isAccount(account)
+                        ? new AccountRegion(scope.region().region(), account)
+                        : scope.region();
+        return RequestMembers.texts(request, "repositoryName", "repositoryNames").stream()
+                .map(name -> REPOSITORY.arn(registry, name))
+                .toList();
     }
 
     static AccountRegion home(RequestContext context) {

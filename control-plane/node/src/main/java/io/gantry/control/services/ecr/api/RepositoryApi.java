@@ -1,11 +1,15 @@
 package io.gantry.control.services.ecr.api;
 
-import static io.gantry.control.services.ecr.api.EcrRequests.invalid;
+import static io.gantry.control.services.ecr.api.EcrRequests.INVALID;
+import static io.gantry.control.services.ecr.api.EcrRequests.PAGING;
+import static io.gantry.control.services.ecr.api.EcrRequests.REPOSITORY;
+import static io.gantry.control.services.ecr.api.EcrRequests.onRepository;
 import static io.gantry.control.services.ecr.core.EcrState.REPOSITORIES;
 
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.api.TagHandlers;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -15,9 +19,9 @@ import io.gantry.control.services.ecr.core.RepositoryId;
 import io.gantry.control.services.ecr.core.RepositoryRow;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecr.model.CreateRepositoryRequest;
 import software.amazon.awssdk.services.ecr.model.CreateRepositoryResponse;
 import software.amazon.awssdk.services.ecr.model.DeleteRepositoryRequest;
@@ -29,29 +33,51 @@ import software.amazon.awssdk.services.ecr.model.EncryptionType;
 import software.amazon.awssdk.services.ecr.model.ImageScanningConfiguration;
 import software.amazon.awssdk.services.ecr.model.ImageTagMutability;
 import software.amazon.awssdk.services.ecr.model.ImageTagMutabilityExclusionFilter;
+import software.amazon.awssdk.services.ecr.model.ListTagsForResourceRequest;
 import software.amazon.awssdk.services.ecr.model.PutImageScanningConfigurationRequest;
 import software.amazon.awssdk.services.ecr.model.PutImageScanningConfigurationResponse;
 import software.amazon.awssdk.services.ecr.model.PutImageTagMutabilityRequest;
 import software.amazon.awssdk.services.ecr.model.PutImageTagMutabilityResponse;
 import software.amazon.awssdk.services.ecr.model.Repository;
+import software.amazon.awssdk.services.ecr.model.TagResourceRequest;
+import software.amazon.awssdk.services.ecr.model.UntagResourceRequest;
 
 /** Creates, describes, configures and deletes repositories. */
-public record Repositories(EcrRequests requests) {
-    public void serve(Operations operations) {
-        operations
-                .writes(CreateRepositoryRequest.class, this::create)
-                .reads(DescribeRepositoriesRequest.class, this::describe)
-                .writes(DeleteRepositoryRequest.class, this::delete)
-                .writes(PutImageTagMutabilityRequest.class, this::putMutability)
-                .writes(PutImageScanningConfigurationRequest.class, this::putScanning);
+public record RepositoryApi(EcrRequests requests) {
+    public void declare(ServiceApi service) {
+        service.write(CreateRepositoryRequest.class, this::create)
+                .creates(REPOSITORY)
+                .withoutEffect("imageScanningConfiguration", "encryptionConfiguration");
+        onRepository(service.read(DescribeRepositoriesRequest.class, this::describe));
+        onRepository(service.write(DeleteRepositoryRequest.class, this::delete));
+        onRepository(service.write(PutImageTagMutabilityRequest.class, this::putMutability));
+        onRepository(service.write(PutImageScanningConfigurationRequest.class, this::putScanning))
+                .withoutEffect("imageScanningConfiguration");
+
+        var tags = new TagHandlers(List.of(REPOSITORY));
+        tags.on(service.writeVoid(TagResourceRequest.class, (c, r) -> tags.tag(c, local(c, r))));
+        tags.on(
+                service.writeVoid(
+                        UntagResourceRequest.class, (c, r) -> tags.untag(c, local(c, r))));
+        tags.on(
+                service.read(
+                        ListTagsForResourceRequest.class, (c, r) -> tags.list(c, local(c, r))));
+        service.taggedWith(TagResourceRequest.class, UntagResourceRequest.class, REPOSITORY);
     }
 
-    private CreateRepositoryResponse create(
-            RequestContext context, CreateRepositoryRequest request) {
+    private static SdkPojo local(RequestContext context, SdkPojo request) {
+        String arn = RequestMembers.text(request, "resourceArn");
+        INVALID.unless(
+                REPOSITORY.isArn(arn) && REPOSITORY.nameIn(context.scope(), arn) != null,
+                "resourceArn must be the ARN of a repository in this account and region");
+        return request;
+    }
+
+    private SdkPojo create(RequestContext context, CreateRepositoryRequest request) {
         EcrRequests.requireOwnRegistry(context, request);
         String name = request.repositoryName();
         if (!RepositoryId.ofPath(context.region(), name).name().equals(name)) {
-            throw invalid(
+            throw INVALID.apply(
                     "A repository's name cannot begin with ACCOUNT.REGION/, which selects a registry in its URI");
         }
         String mutability =
@@ -75,7 +101,7 @@ public record Repositories(EcrRequests requests) {
                                 name,
                                 new RepositoryRow(
                                         settings, requests.url().getAuthority(), null, null))
-                        .withTags(RepositoryTags.validated(request));
+                        .withTags(RequestMembers.tags(request));
         return CreateRepositoryResponse.builder()
                 .repository(
                         described(
@@ -94,10 +120,11 @@ public record Repositories(EcrRequests requests) {
     private static void validateMutability(
             String mutability, List<ImageTagMutabilityExclusionFilter> filters) {
         if (ImageTagMutability.fromValue(mutability) == ImageTagMutability.UNKNOWN_TO_SDK_VERSION) {
-            throw invalid("imageTagMutability must be one of " + ImageTagMutability.knownValues());
+            throw INVALID.apply(
+                    "imageTagMutability must be one of " + ImageTagMutability.knownValues());
         }
         if (mutability.endsWith("_WITH_EXCLUSION") == filters.isEmpty()) {
-            throw invalid(
+            throw INVALID.apply(
                     "imageTagMutabilityExclusionFilters are required with a mutability that ends in _WITH_EXCLUSION, and not allowed otherwise");
         }
     }
@@ -114,8 +141,7 @@ public record Repositories(EcrRequests requests) {
                 .build();
     }
 
-    private DescribeRepositoriesResponse describe(
-            RequestContext context, DescribeRepositoriesRequest request) {
+    private SdkPojo describe(RequestContext context, DescribeRepositoriesRequest request) {
         var response = DescribeRepositoriesResponse.builder();
         if (!request.repositoryNames().isEmpty()) {
             return response.repositories(
@@ -127,25 +153,13 @@ public record Repositories(EcrRequests requests) {
                     .build();
         }
         EcrRequests.requireOwnRegistry(context, request);
-        Pages pages = EcrRequests.pages(request.maxResults(), request.nextToken(), List.of());
-        String last = Objects.requireNonNullElse(pages.last(name -> name), "");
-        var page =
-                pages.cut(
-                        context.state()
-                                .get(REPOSITORIES.table())
-                                .streamFrom(last + '\0')
-                                .map(Map.Entry::getValue),
-                        Resource::id);
-        return response.repositories(
-                        page.rows().stream()
-                                .map(row -> described(context, context.region(), row))
-                                .toList())
+        var page = PAGING.page(request, REPOSITORY.list(context.scope()));
+        return response.repositories(page.map(row -> described(context, context.region(), row)))
                 .nextToken(page.nextToken())
                 .build();
     }
 
-    private DeleteRepositoryResponse delete(
-            RequestContext context, DeleteRepositoryRequest request) {
+    private SdkPojo delete(RequestContext context, DeleteRepositoryRequest request) {
         Reply reply = context.earlierReply();
         if (!(reply instanceof ResourceCommands.Stored)) {
             reply =
@@ -162,8 +176,7 @@ public record Repositories(EcrRequests requests) {
                 .build();
     }
 
-    private PutImageTagMutabilityResponse putMutability(
-            RequestContext context, PutImageTagMutabilityRequest request) {
+    private SdkPojo putMutability(RequestContext context, PutImageTagMutabilityRequest request) {
         String mutability = request.imageTagMutabilityAsString();
         var filters = request.imageTagMutabilityExclusionFilters();
         validateMutability(mutability, filters);
@@ -184,7 +197,7 @@ public record Repositories(EcrRequests requests) {
                 .build();
     }
 
-    private PutImageScanningConfigurationResponse putScanning(
+    private SdkPojo putScanning(
             RequestContext context, PutImageScanningConfigurationRequest request) {
         ImageScanningConfiguration scanning = scanning(request.imageScanningConfiguration());
         requests.update(

@@ -1,11 +1,14 @@
 package io.gantry.control.services.ecr.api;
 
+import static io.gantry.control.services.ecr.api.EcrRequests.PAGING;
+import static io.gantry.control.services.ecr.api.EcrRequests.onRepository;
+
 import io.gantry.common.check.Check;
 import io.gantry.common.model.ImageReference;
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.content.StoreException;
 import io.gantry.control.services.ecr.core.EcrState;
 import io.gantry.control.services.ecr.core.ImageCommands;
@@ -25,6 +28,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecr.model.BatchCheckLayerAvailabilityRequest;
 import software.amazon.awssdk.services.ecr.model.BatchCheckLayerAvailabilityResponse;
 import software.amazon.awssdk.services.ecr.model.BatchDeleteImageRequest;
@@ -51,20 +55,22 @@ import software.amazon.awssdk.services.ecr.model.PutImageResponse;
 import software.amazon.awssdk.services.ecr.model.TagStatus;
 
 /** Lists, reads, tags and deletes images. */
-public record Images(EcrRequests requests) {
+public record ImageApi(EcrRequests requests) {
     private static final long MAX_RESPONSE_BYTES = 16L << 20;
 
-    public void serve(Operations operations) {
-        operations
-                .writesUnhashed(PutImageRequest.class, this::put)
-                .reads(BatchGetImageRequest.class, this::get)
-                .writes(BatchDeleteImageRequest.class, this::delete)
-                .reads(ListImagesRequest.class, this::list)
-                .reads(DescribeImagesRequest.class, this::describe)
-                .reads(BatchCheckLayerAvailabilityRequest.class, this::checkLayers);
+    public void declare(ServiceApi service) {
+        onRepository(service.write(PutImageRequest.class, this::put))
+                .sensitive()
+                .withoutEffect("imageManifestMediaType");
+        onRepository(service.read(BatchGetImageRequest.class, this::get))
+                .withoutEffect("acceptedMediaTypes");
+        onRepository(service.write(BatchDeleteImageRequest.class, this::delete));
+        onRepository(service.read(ListImagesRequest.class, this::list));
+        onRepository(service.read(DescribeImagesRequest.class, this::describe));
+        onRepository(service.read(BatchCheckLayerAvailabilityRequest.class, this::checkLayers));
     }
 
-    private PutImageResponse put(RequestContext context, PutImageRequest request) {
+    private SdkPojo put(RequestContext context, PutImageRequest request) {
         OpenRepository repository = requests.open(context, request);
         OpenRepository.Put put;
         try {
@@ -112,7 +118,7 @@ public record Images(EcrRequests requests) {
                 .build();
     }
 
-    private BatchGetImageResponse get(RequestContext context, BatchGetImageRequest request) {
+    private SdkPojo get(RequestContext context, BatchGetImageRequest request) {
         OpenRepository repository = requests.open(context, request);
         var images = new ArrayList<Image>();
         var failures = new ArrayList<ImageFailure>();
@@ -148,8 +154,7 @@ public record Images(EcrRequests requests) {
         return BatchGetImageResponse.builder().images(images).failures(failures).build();
     }
 
-    private BatchDeleteImageResponse delete(
-            RequestContext context, BatchDeleteImageRequest request) {
+    private SdkPojo delete(RequestContext context, BatchDeleteImageRequest request) {
         OpenRepository repository = requests.open(context, request);
         var deleted =
                 (ImageCommands.ImagesDeleted)
@@ -172,15 +177,11 @@ public record Images(EcrRequests requests) {
                 active && tags != (image.tags().isEmpty() ? TagStatus.TAGGED : TagStatus.UNTAGGED);
     }
 
-    private ListImagesResponse list(RequestContext context, ListImagesRequest request) {
+    private SdkPojo list(RequestContext context, ListImagesRequest request) {
         OpenRepository repository = requests.open(context, request);
         ListImagesFilter filter =
                 Objects.requireNonNullElse(request.filter(), ListImagesFilter.builder().build());
-        Pages pages =
-                EcrRequests.pages(
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of(repository.name(), filter));
+        Pages pages = PAGING.of(request);
         String last = Objects.requireNonNullElse(pages.last(key -> key), "");
         Function<ImageIdentifier, String> key =
                 id -> id.imageDigest() + '/' + Objects.requireNonNullElse(id.imageTag(), "");
@@ -206,16 +207,12 @@ public record Images(EcrRequests requests) {
                 .build();
     }
 
-    private DescribeImagesResponse describe(RequestContext context, DescribeImagesRequest request) {
+    private SdkPojo describe(RequestContext context, DescribeImagesRequest request) {
         OpenRepository repository = requests.open(context, request);
         DescribeImagesFilter filter =
                 Objects.requireNonNullElse(
                         request.filter(), DescribeImagesFilter.builder().build());
-        Pages pages =
-                EcrRequests.pages(
-                        request.maxResults(),
-                        request.nextToken(),
-                        List.of(repository.name(), filter, request.imageIds()));
+        Pages pages = PAGING.of(request);
         String last = Objects.requireNonNullElse(pages.last(digest -> digest), "");
         Stream<StoredImage> images =
                 request.imageIds().isEmpty()
@@ -231,7 +228,7 @@ public record Images(EcrRequests requests) {
                         images.filter(filter(filter.tagStatus(), filter.imageStatus())),
                         StoredImage::digest);
         return DescribeImagesResponse.builder()
-                .imageDetails(page.rows().stream().map(image -> detail(repository, image)).toList())
+                .imageDetails(page.map(image -> detail(repository, image)))
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -271,7 +268,7 @@ public record Images(EcrRequests requests) {
                 .build();
     }
 
-    private BatchCheckLayerAvailabilityResponse checkLayers(
+    private SdkPojo checkLayers(
             RequestContext context, BatchCheckLayerAvailabilityRequest request) {
         OpenRepository repository = requests.open(context, request);
         var layers = new ArrayList<software.amazon.awssdk.services.ecr.model.Layer>();
