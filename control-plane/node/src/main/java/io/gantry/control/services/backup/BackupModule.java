@@ -3,19 +3,17 @@ package io.gantry.control.services.backup;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.VolumeWork;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.restic.ResticRepositories;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.backup.api.BackupJobApi;
-import io.gantry.control.services.backup.api.BackupPermissions;
+import io.gantry.control.services.backup.api.BackupResources;
 import io.gantry.control.services.backup.api.PlanApi;
 import io.gantry.control.services.backup.api.RecoveryPointApi;
 import io.gantry.control.services.backup.api.RestoreJobApi;
 import io.gantry.control.services.backup.api.SelectionApi;
-import io.gantry.control.services.backup.api.TagApi;
 import io.gantry.control.services.backup.api.VaultApi;
 import io.gantry.control.services.backup.controller.BackupControllers;
 import io.gantry.control.services.backup.resource.DirectoryWork;
@@ -38,21 +36,16 @@ public final class BackupModule implements ServiceModule {
     }
 
     @Override
-    public List<Api> apis() {
-        var operations = new Operations(node, Api.restJson("backup"));
-        VaultApi.serve(operations);
-        PlanApi.serve(operations);
-        SelectionApi.serve(operations);
-        RecoveryPointApi.serve(operations);
-        TagApi.serve(operations);
-        new BackupJobApi(drivers).serve(operations);
-        new RestoreJobApi(drivers).serve(operations);
-        return List.of(operations.api());
-    }
-
-    @Override
-    public Permissions permissions() {
-        return BackupPermissions.declare();
+    public List<ServiceApi> services() {
+        var service = ServiceApi.regional(node, Api.restJson("backup"));
+        BackupResources.declare(service);
+        VaultApi.declare(service);
+        PlanApi.declare(service);
+        SelectionApi.declare(service);
+        RecoveryPointApi.declare(service);
+        new BackupJobApi(drivers).declare(service);
+        new RestoreJobApi(drivers).declare(service);
+        return List.of(service);
     }
 
     @Override

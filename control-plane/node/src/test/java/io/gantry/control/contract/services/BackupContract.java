@@ -1,14 +1,18 @@
 package io.gantry.control.contract.services;
 
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.contract.Instance;
 import io.gantry.control.contract.ResourceContract;
 import io.gantry.control.contract.ServiceContract;
+import io.gantry.control.services.backup.FakeBackupWorkers;
 import java.time.Duration;
 import java.util.Map;
 import software.amazon.awssdk.services.backup.BackupClient;
 import software.amazon.awssdk.services.backup.model.BackupPlanInput;
 import software.amazon.awssdk.services.backup.model.BackupRuleInput;
 import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.efs.EfsClient;
 
 final class BackupContract extends ServiceContract<BackupClient> {
     private static final String NOT_FOUND = "ResourceNotFoundException";
@@ -35,7 +39,8 @@ final class BackupContract extends ServiceContract<BackupClient> {
                                                     r.backupPlanId(plan.name())
                                                             .selectionId(it.name())));
     private final ResourceContract<BackupClient> point =
-            tagged(resource("backup:recovery-point", _ -> backUp(this.volume)))
+            resource("backup:volume-recovery-point", _ -> backUp(this.volume))
+                    .notFound(NOT_FOUND)
                     .quota("backup.backupJobs", LIMIT)
                     .delete(
                             (c, it) ->
@@ -44,6 +49,7 @@ final class BackupContract extends ServiceContract<BackupClient> {
                                                     r.backupVaultName(vault.name())
                                                             .recoveryPointArn(it.arn())))
                     .deletionTakes(JOB_TIME.multipliedBy(2));
+    private WorkerId worker;
     private String role;
     private String volume;
 
@@ -61,6 +67,7 @@ final class BackupContract extends ServiceContract<BackupClient> {
         plans();
         jobs();
         recoveryPoints();
+        fileSystemPoints();
         configure("CreateBackupSelection|Start.*", each -> each.needs("iam:PassRole", () -> role));
     }
 
@@ -138,6 +145,33 @@ final class BackupContract extends ServiceContract<BackupClient> {
                     backUp(createVolume());
                     c.listProtectedResources(_ -> {});
                 });
+    }
+
+    /** Unlike those of volumes, they have ARNs of this service, and need a worker. */
+    private void fileSystemPoints() {
+        tagged(resource("backup:recovery-point", this::backUpFileSystem))
+                .quota("backup.backupJobs", LIMIT)
+                .delete(
+                        (c, it) ->
+                                c.deleteRecoveryPoint(
+                                        r ->
+                                                r.backupVaultName(vault.name())
+                                                        .recoveryPointArn(it.arn())))
+                .deletionTakes(JOB_TIME.multipliedBy(2));
+    }
+
+    private Instance backUpFileSystem(int n) {
+        var workers = new FakeBackupWorkers(node());
+        if (n == 0) {
+            worker = workers.connectWorker(client(EcsClient.class));
+        }
+        String job =
+                startBackup(
+                        client(),
+                        client(EfsClient.class).createFileSystem(_ -> {}).fileSystemArn());
+        workers.finish(worker, null);
+        String arn = client().describeBackupJob(r -> r.backupJobId(job)).recoveryPointArn();
+        return new Instance(arn, arn);
     }
 
     private static ResourceContract<BackupClient> tagged(ResourceContract<BackupClient> resource) {

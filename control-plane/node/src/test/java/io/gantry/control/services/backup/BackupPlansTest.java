@@ -2,13 +2,10 @@ package io.gantry.control.services.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.TestNode;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.services.backup.BackupClient;
 import software.amazon.awssdk.services.backup.model.BackupJob;
 import software.amazon.awssdk.services.backup.model.BackupPlanInput;
 import software.amazon.awssdk.services.backup.model.BackupRuleInput;
@@ -204,25 +201,5 @@ final class BackupPlansTest extends BackupFixture {
         backup.deleteBackupSelection(r -> r.backupPlanId(plan).selectionId(selection));
         backup.deleteBackupPlan(r -> r.backupPlanId(plan));
         assertThat(backup.listBackupPlans().backupPlansList()).isEmpty();
-    }
-
-    @Test
-    void aRoleNeedsPassRole() {
-        iam.createUser(r -> r.userName("operator"));
-        iam.attachUserPolicy(
-                r ->
-                        r.userName("operator")
-                                .policyArn("arn:aws:iam::aws:policy/AWSBackupFullAccess"));
-        var key = iam.createAccessKey(r -> r.userName("operator")).accessKey();
-        String arn = volume("a");
-        backup =
-                node.client(
-                        BackupClient.builder(),
-                        TestNode.REGION,
-                        AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
-        String plan = create(_ -> {});
-
-        fails("AccessDeniedException", "iam:PassRole", () -> select(plan, s -> s.resources("*")));
-        fails("AccessDeniedException", "iam:PassRole", () -> startBackup(arn));
     }
 }

@@ -168,4 +168,17 @@ final class EbsBackupsTest extends BackupFixture {
                 "does not exist",
                 () -> startBackup(volume.replace("us-east-1", "eu-west-1")));
     }
+
+    @Test
+    void aRecoveryPointIsTaggedByItsSnapshotsArn() {
+        String point = backUp();
+        backup.tagResource(r -> r.resourceArn(point).tags(Map.of("team", "blue")));
+        backup.untagResource(r -> r.resourceArn(point).tagKeyList("tier"));
+        assertThat(backup.listTags(r -> r.resourceArn(point)).tags())
+                .isEqualTo(Map.of("team", "blue"));
+        fails(
+                "ResourceNotFoundException",
+                "does not exist",
+                () -> backup.listTags(r -> r.resourceArn(point.replace("us-east-1", "eu-west-1"))));
+    }
 }

@@ -2,19 +2,13 @@ package io.gantry.control.services.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.common.acs.AcsMessage.GantryVolumeMessage;
-import io.gantry.common.acs.AcsMessage.GantryVolumeStatusMessage;
-import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.model.WorkerId;
-import io.gantry.common.volume.JobStatus;
 import io.gantry.common.volume.VolumeJob;
 import io.gantry.control.aws.VolumeWork;
 import io.gantry.control.aws.restic.ResticRepositories;
 import io.gantry.control.aws.restic.core.ResticState;
 import io.gantry.control.services.backup.core.DirectoryJobs;
 import io.gantry.control.services.backup.resource.DirectoryWork;
-import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
-import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +17,6 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.backup.model.BackupJobState;
 import software.amazon.awssdk.services.backup.model.RestoreJobStatus;
 import software.amazon.awssdk.services.ecs.EcsClient;
-import software.amazon.awssdk.services.ecs.model.Attribute;
-import software.amazon.awssdk.services.ecs.model.Resource;
 
 /** The test acts as the workers. */
 final class EfsBackupsTest extends BackupFixture {
@@ -32,78 +24,19 @@ final class EfsBackupsTest extends BackupFixture {
     private final String fileSystem =
             efs.createFileSystem(r -> r.creationToken("data")).fileSystemArn();
     private final VolumeWork work = new DirectoryWork(new ResticRepositories(node.context));
-
-    private WorkerId connectWorker() {
-        ecs.createCluster(r -> r.clusterName("default"));
-        String arn =
-                ecs.registerContainerInstance(
-                                r ->
-                                        r.attributes(
-                                                        Attribute.builder()
-                                                                .name(FileSystemKey.CAPABILITY)
-                                                                .build(),
-                                                        Attribute.builder()
-                                                                .name(
-                                                                        GantryVolumeMessage
-                                                                                .BACKUP_CAPABILITY)
-                                                                .build())
-                                                .totalResources(
-                                                        Resource.builder()
-                                                                .name("CPU")
-                                                                .type("INTEGER")
-                                                                .integerValue(1024)
-                                                                .build(),
-                                                        Resource.builder()
-                                                                .name("MEMORY")
-                                                                .type("INTEGER")
-                                                                .integerValue(1024)
-                                                                .build()))
-                        .containerInstance()
-                        .containerInstanceArn();
-        WorkerId worker = WorkerId.parse(idOf(arn));
-        connect(worker);
-        return worker;
-    }
-
-    private void connect(WorkerId worker) {
-        node.submit(new ConnectWorker(worker, "n1", new Worker.AgentVersion(null, null, null)));
-    }
-
-    private VolumeWork.Scope scope(WorkerId worker) {
-        return new VolumeWork.Scope(worker, state().realm().home(), state(), true);
-    }
-
-    /** Waits for the worker's one job, and reports its end. */
-    private VolumeJob finish(WorkerId worker, String error) {
-        pass(5);
-        List<VolumeJob> jobs = work.jobs(scope(worker));
-        assertThat(jobs).hasSize(1);
-        String id = jobs.getFirst().id();
-        var status =
-                new JobStatus(
-                        id,
-                        error == null ? JobStatus.State.SUCCEEDED : JobStatus.State.FAILED,
-                        "of-" + id,
-                        1,
-                        42,
-                        error);
-        work.reported(scope(worker), new GantryVolumeStatusMessage(List.of(), List.of(status), 0))
-                .forEach(node::submit);
-        pass(2);
-        return jobs.getFirst();
-    }
+    private final FakeBackupWorkers workers = new FakeBackupWorkers(node);
 
     @Test
     void restoresIntoADirectoryOfTheSameOrOfANewFileSystem() {
-        WorkerId worker = connectWorker();
+        WorkerId worker = workers.connectWorker(ecs);
         String id = startBackup(fileSystem);
         String root = "123456789012/us-east-1/";
-        assertThat(finish(worker, null).directory()).isEqualTo(root + idOf(fileSystem));
+        assertThat(workers.finish(worker, null).directory()).isEqualTo(root + idOf(fileSystem));
         String point = job(id).recoveryPointArn();
         assertThat(job(id).backupSizeInBytes()).isEqualTo(42);
 
         startRestore(point, Map.of());
-        VolumeJob same = finish(worker, null);
+        VolumeJob same = workers.finish(worker, null);
         assertThat(same.directory()).startsWith(root + idOf(fileSystem) + "/aws-backup-restore_");
         assertThat(same.snapshotId()).isEqualTo("of-" + id);
 
@@ -114,7 +47,7 @@ final class EfsBackupsTest extends BackupFixture {
                 () -> startRestore(point, Map.of()));
         String restore =
                 startRestore(point, Map.of("newFileSystem", "true", "CreationToken", "again"));
-        VolumeJob other = finish(worker, null);
+        VolumeJob other = workers.finish(worker, null);
         String created =
                 efs.describeFileSystems(r -> r.creationToken("again"))
                         .fileSystems()
@@ -127,15 +60,15 @@ final class EfsBackupsTest extends BackupFixture {
 
     @Test
     void jobsRunInTurnAndTheLastDeletionRemovesTheRepository() {
-        WorkerId worker = connectWorker();
+        WorkerId worker = workers.connectWorker(ecs);
         startBackup(fileSystem);
         startBackup(fileSystem);
-        String first = finish(worker, null).id();
-        String second = finish(worker, null).id();
+        String first = workers.finish(worker, null).id();
+        String second = workers.finish(worker, null).id();
 
         backup.deleteRecoveryPoint(
                 r -> r.backupVaultName("vault").recoveryPointArn(job(first).recoveryPointArn()));
-        VolumeJob forget = finish(worker, null);
+        VolumeJob forget = workers.finish(worker, null);
         assertThat(List.of(forget.kind(), forget.snapshotId()))
                 .containsExactly(VolumeJob.Kind.FORGET_SNAPSHOT, "of-" + first);
         assertThat(state().get(ResticState.REPOSITORIES).size()).isOne();
@@ -143,19 +76,19 @@ final class EfsBackupsTest extends BackupFixture {
         backup.deleteRecoveryPoint(
                 r -> r.backupVaultName("vault").recoveryPointArn(job(second).recoveryPointArn()));
         pass(5);
-        assertThat(work.jobs(scope(worker))).isEmpty();
+        assertThat(work.jobs(workers.scope(worker))).isEmpty();
         assertThat(state().get(ResticState.REPOSITORIES).size()).isZero();
     }
 
     @Test
     void aJobMovesToAnotherWorkerAndFailsWithItsError() {
-        WorkerId first = connectWorker();
+        WorkerId first = workers.connectWorker(ecs);
         String id = startBackup(fileSystem);
         pass(5);
-        WorkerId second = connectWorker();
+        WorkerId second = workers.connectWorker(ecs);
         ecs.deregisterContainerInstance(r -> r.containerInstance(first.toString()).force(true));
 
-        finish(second, "the object store is full");
+        workers.finish(second, "the object store is full");
 
         assertThat(job(id).state()).isEqualTo(BackupJobState.FAILED);
         assertThat(job(id).statusMessage()).isEqualTo("the object store is full");
@@ -165,7 +98,7 @@ final class EfsBackupsTest extends BackupFixture {
 
     @Test
     void theRoleMustAllowTheBackup() {
-        connectWorker();
+        workers.connectWorker(ecs);
         iam.detachRolePolicy(r -> r.roleName("backup").policyArn(POLICY + "Backup"));
 
         String id = startBackup(fileSystem);
@@ -196,35 +129,35 @@ final class EfsBackupsTest extends BackupFixture {
 
     @Test
     void theDataOfAFailedOrStoppedBackupIsPruned() {
-        WorkerId worker = connectWorker();
+        WorkerId worker = workers.connectWorker(ecs);
         startBackup(fileSystem);
-        finish(worker, null);
+        workers.finish(worker, null);
         String failed = startBackup(fileSystem);
-        finish(worker, "the worker cannot read a file");
-        assertPrunes(finish(worker, null), failed);
+        workers.finish(worker, "the worker cannot read a file");
+        assertPrunes(workers.finish(worker, null), failed);
 
-        connect(worker);
+        workers.connect(worker);
         String stopped = startBackup(fileSystem);
         pass(5);
         backup.stopBackupJob(r -> r.backupJobId(stopped));
-        assertPrunes(finish(worker, null), stopped);
-        assertThat(work.jobs(scope(worker))).isEmpty();
+        assertPrunes(workers.finish(worker, null), stopped);
+        assertThat(work.jobs(workers.scope(worker))).isEmpty();
         assertThat(points()).hasSize(1);
     }
 
     @Test
     void pruningThatFailsIsRepeatedTheNextDay() {
-        WorkerId worker = connectWorker();
+        WorkerId worker = workers.connectWorker(ecs);
         startBackup(fileSystem);
-        finish(worker, null);
+        workers.finish(worker, null);
         String failed = startBackup(fileSystem);
-        finish(worker, "the backup store is unreachable");
-        VolumeJob first = finish(worker, "the backup store is unreachable");
-        assertThat(work.jobs(scope(worker))).isEmpty();
+        workers.finish(worker, "the backup store is unreachable");
+        VolumeJob first = workers.finish(worker, "the backup store is unreachable");
+        assertThat(work.jobs(workers.scope(worker))).isEmpty();
 
         node.time.skip(Duration.ofDays(1));
-        connect(worker);
-        VolumeJob second = finish(worker, null);
+        workers.connect(worker);
+        VolumeJob second = workers.finish(worker, null);
 
         assertPrunes(second, failed);
         assertThat(second.id()).isNotEqualTo(first.id());

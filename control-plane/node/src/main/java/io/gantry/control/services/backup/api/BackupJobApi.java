@@ -1,22 +1,26 @@
 package io.gantry.control.services.backup.api;
 
+import static io.gantry.control.services.backup.api.BackupRequests.PAGING;
 import static io.gantry.control.services.backup.api.BackupRequests.between;
 import static io.gantry.control.services.backup.api.BackupRequests.passes;
+import static io.gantry.control.services.backup.api.BackupResources.TAGS;
+import static io.gantry.control.services.backup.api.BackupResources.VAULT;
 import static io.gantry.control.services.backup.core.AwsBackupState.BACKUP_JOBS;
-import static io.gantry.control.services.backup.core.AwsBackupState.VAULTS;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.Launchers;
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.backup.controller.JobEvents;
+import io.gantry.control.services.backup.core.AwsBackupState;
 import io.gantry.control.services.backup.core.BackupJobRow;
 import io.gantry.control.services.backup.resource.ResourceDriver;
 import io.gantry.control.services.backup.resource.ResourceDrivers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -32,34 +36,23 @@ import software.amazon.awssdk.services.backup.model.ListBackupJobsResponse;
 import software.amazon.awssdk.services.backup.model.StartBackupJobRequest;
 import software.amazon.awssdk.services.backup.model.StartBackupJobResponse;
 import software.amazon.awssdk.services.backup.model.StopBackupJobRequest;
-import software.amazon.awssdk.services.backup.model.StopBackupJobResponse;
 
 /** Serves backup jobs. */
 public record BackupJobApi(ResourceDrivers drivers) {
-    public void serve(Operations operations) {
-        operations
-                .writes(StartBackupJobRequest.class, this::start)
-                .writes(StopBackupJobRequest.class, BackupJobApi::stop)
-                .reads(
-                        DescribeBackupJobRequest.class,
-                        (context, request) ->
-                                ModelCopy.into(
-                                                DescribeBackupJobResponse.builder(),
-                                                context.resources(BACKUP_JOBS)
-                                                        .get(request.backupJobId())
-                                                        .model()
-                                                        .job())
-                                        .build())
-                .reads(ListBackupJobsRequest.class, BackupJobApi::list)
-                .reads(
-                        GetSupportedResourceTypesRequest.class,
-                        (_, _) ->
-                                GetSupportedResourceTypesResponse.builder()
-                                        .resourceTypes(
-                                                drivers.all().stream()
-                                                        .map(ResourceDriver::type)
-                                                        .toList())
-                                        .build());
+    public void declare(ServiceApi service) {
+        service.write(StartBackupJobRequest.class, this::start)
+                .on(VAULT)
+                .passesRoles(AwsBackupState.SERVICE_PRINCIPAL)
+                .rejects("LogicallyAirGappedBackupVaultArn")
+                .restricts("ResourceArn", "EBS volumes and EFS file systems")
+                .withoutEffect("BackupOptions", "Index", "Lifecycle.MoveToColdStorageAfterDays");
+        service.writeVoid(StopBackupJobRequest.class, BackupJobApi::stop);
+        service.read(DescribeBackupJobRequest.class, BackupJobApi::describe);
+        service.read(ListBackupJobsRequest.class, BackupJobApi::list).rejects("ByMessageCategory");
+        List<String> types = drivers.all().stream().map(ResourceDriver::type).toList();
+        service.read(
+                GetSupportedResourceTypesRequest.class,
+                (_, _) -> GetSupportedResourceTypesResponse.builder().resourceTypes(types).build());
     }
 
     private SdkPojo start(RequestContext context, StartBackupJobRequest request) {
@@ -67,10 +60,8 @@ public record BackupJobApi(ResourceDrivers drivers) {
         BackupRequests.validateWindows(
                 request.startWindowMinutes(), request.completeWindowMinutes());
         BackupRequests.validateLifecycle(request.lifecycle());
-        BackupRequests.require(
-                request.logicallyAirGappedBackupVaultArn() == null,
-                "Gantry does not support logically air-gapped vaults.");
-        String vault = context.resources(VAULTS).get(request.backupVaultName()).id();
+
+        String vault = VAULT.get(context, request).id();
         String arn = drivers.get(context.state(), context.region(), request.resourceArn()).arn();
         String id = BackupRequests.id(context, request.idempotencyToken(), vault, arn);
         Instant now = context.node().clock().now();
@@ -92,7 +83,7 @@ public record BackupJobApi(ResourceDrivers drivers) {
                         Objects.requireNonNullElse(
                                 request.completeWindowMinutes(),
                                 BackupJobRow.DEFAULT_COMPLETION_WINDOW_MINUTES),
-                        BackupRequests.tags(request.recoveryPointTags()),
+                        TAGS.validate(request, "RecoveryPointTags"),
                         Map.of());
         boolean repeated =
                 context.resources(BACKUP_JOBS).find(id) != null || context.earlierReply() != null;
@@ -104,7 +95,7 @@ public record BackupJobApi(ResourceDrivers drivers) {
         return ModelCopy.into(StartBackupJobResponse.builder(), stored).build();
     }
 
-    private static SdkPojo stop(RequestContext context, StopBackupJobRequest request) {
+    private static void stop(RequestContext context, StopBackupJobRequest request) {
         context.resources(BACKUP_JOBS)
                 .update(
                         request.backupJobId(),
@@ -117,7 +108,11 @@ public record BackupJobApi(ResourceDrivers drivers) {
                             return row.withModel(
                                     row.model().with(job -> job.state(BackupJobState.ABORTING)));
                         });
-        return StopBackupJobResponse.builder().build();
+    }
+
+    private static SdkPojo describe(RequestContext context, DescribeBackupJobRequest request) {
+        var row = context.resources(BACKUP_JOBS).get(request.backupJobId());
+        return ModelCopy.into(DescribeBackupJobResponse.builder(), row.model().job()).build();
     }
 
     private static SdkPojo list(RequestContext context, ListBackupJobsRequest request) {
@@ -125,33 +120,10 @@ public record BackupJobApi(ResourceDrivers drivers) {
                 context.resources(BACKUP_JOBS)
                         .list("")
                         .map(row -> row.model().job())
-                        .filter(
-                                job ->
-                                        passes(request.byResourceArn(), job.resourceArn())
-                                                && passes(
-                                                        request.byStateAsString(),
-                                                        job.stateAsString())
-                                                && passes(
-                                                        request.byBackupVaultName(),
-                                                        job.backupVaultName())
-                                                && passes(
-                                                        request.byResourceType(),
-                                                        job.resourceType())
-                                                && passes(request.byAccountId(), job.accountId())
-                                                && passes(
-                                                        request.byParentJobId(), job.parentJobId())
-                                                && between(
-                                                        request.byCreatedAfter(),
-                                                        job.creationDate(),
-                                                        request.byCreatedBefore())
-                                                && between(
-                                                        request.byCompleteAfter(),
-                                                        job.completionDate(),
-                                                        request.byCompleteBefore()));
-        BackupRequests.require(
-                request.byMessageCategory() == null, "Gantry does not support ByMessageCategory.");
+                        .filter(job -> matches(request, job));
+
         var page =
-                BackupRequests.page(
+                PAGING.page(
                         request,
                         jobs,
                         job -> BackupRequests.latestFirst(job.creationDate(), job.backupJobId()));
@@ -159,5 +131,19 @@ public record BackupJobApi(ResourceDrivers drivers) {
                 .backupJobs(page.rows())
                 .nextToken(page.nextToken())
                 .build();
+    }
+
+    private static boolean matches(ListBackupJobsRequest request, BackupJob job) {
+        return passes(request.byResourceArn(), job.resourceArn())
+                && passes(request.byStateAsString(), job.stateAsString())
+                && passes(request.byBackupVaultName(), job.backupVaultName())
+                && passes(request.byResourceType(), job.resourceType())
+                && passes(request.byAccountId(), job.accountId())
+                && passes(request.byParentJobId(), job.parentJobId())
+                && between(request.byCreatedAfter(), job.creationDate(), request.byCreatedBefore())
+                && between(
+                        request.byCompleteAfter(),
+                        job.completionDate(),
+                        request.byCompleteBefore());
     }
 }

@@ -1,69 +1,27 @@
 package io.gantry.control.services.backup.api;
 
 import io.gantry.common.model.Arn;
-import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Pages;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
-import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.Paging;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.services.backup.core.AwsBackupState;
-import io.gantry.control.services.backup.core.ProtectableResource;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.backup.model.Lifecycle;
 
 /** Validation and paging that the operations share. */
 final class BackupRequests {
-    private static final int MAX_RESULTS = 1_000;
+    static final ErrorType INVALID = new ErrorType("InvalidParameterValueException");
+    static final Paging PAGING = new Paging(1_000, INVALID);
     private static final long MAX_DAYS = 36_500;
     private static final long MAX_WINDOW_MINUTES = MAX_DAYS * 24 * 60;
     private static final long MIN_START_WINDOW_MINUTES = 60;
     private static final long MIN_COLD_DAYS = 90;
-    private static final int MAX_TAG_KEY = 128;
-    private static final int MAX_TAG_VALUE = 256;
 
     private BackupRequests() {}
-
-    static RuntimeException invalid(String message) {
-        return AwsErrors.of("InvalidParameterValueException", message);
-    }
-
-    static void require(boolean condition, String message) {
-        if (!condition) {
-            throw invalid(message);
-        }
-    }
-
-    /** Cuts a page off rows in any order; the page is ordered by their keys. */
-    static <T> Pages.Page<T> page(SdkPojo request, Stream<T> rows, Function<T, String> key) {
-        List<?> filters =
-                request.sdkFields().stream()
-                        .filter(field -> !field.memberName().matches("(?i)NextToken|MaxResults"))
-                        .map(field -> String.valueOf(field.getValueOrDefault(request)))
-                        .toList();
-        Pages pages =
-                Pages.of(
-                        BackupRequests::invalid,
-                        MAX_RESULTS,
-                        MAX_RESULTS,
-                        (Integer) RequestMembers.valueOf(request, "MaxResults"),
-                        RequestMembers.text(request, "NextToken"),
-                        filters);
-        String last = pages.last(Function.identity());
-        return pages.cut(
-                rows.map(row -> Map.entry(key.apply(row), row))
-                        .filter(entry -> last == null || entry.getKey().compareTo(last) > 0)
-                        .sorted(Map.Entry.comparingByKey())
-                        .map(Map.Entry::getValue),
-                key);
-    }
 
     /** A key that orders the latest first. */
     static String latestFirst(Instant time, String id) {
@@ -96,37 +54,18 @@ final class BackupRequests {
         return earlier != null ? earlier : context.resources(type).create(row);
     }
 
-    static Map<String, String> tags(Map<String, String> tags) {
-        require(
-                tags.size() <= ProtectableResource.MAX_TAGS,
-                "A resource can have at most 50 tags.");
-        tags.forEach(
-                (key, value) -> {
-                    require(
-                            !key.isEmpty()
-                                    && key.length() <= MAX_TAG_KEY
-                                    && value != null
-                                    && value.length() <= MAX_TAG_VALUE,
-                            "A tag needs a key of 1 to 128 characters and a value of at most 256.");
-                    require(
-                            !key.regionMatches(true, 0, "aws:", 0, 4),
-                            "The prefix 'aws:' of tag keys is reserved.");
-                });
-        return tags;
-    }
-
     static void validateRole(@Nullable String roleArn) {
         Arn arn = roleArn == null ? null : Arn.parse(roleArn);
-        require(
+        INVALID.unless(
                 arn != null && arn.service().equals("iam") && arn.resourceType().equals("role"),
                 "IamRoleArn must be the ARN of an IAM role.");
     }
 
     static void validateWindows(@Nullable Long start, @Nullable Long completion) {
-        require(
+        INVALID.unless(
                 start == null || (start >= MIN_START_WINDOW_MINUTES && start <= MAX_WINDOW_MINUTES),
                 "The start window must be from 60 minutes to 100 years.");
-        require(
+        INVALID.unless(
                 completion == null || (completion > 0 && completion <= MAX_WINDOW_MINUTES),
                 "The completion window must be from 1 minute to 100 years.");
     }
@@ -137,14 +76,14 @@ final class BackupRequests {
         }
         long delete = days("DeleteAfterDays", lifecycle.deleteAfterDays());
         long cold = days("MoveToColdStorageAfterDays", lifecycle.moveToColdStorageAfterDays());
-        require(
+        INVALID.unless(
                 delete < 0 || cold < 0 || delete >= cold + MIN_COLD_DAYS,
                 "DeleteAfterDays cannot be less than 90 days apart from MoveToColdStorageAfterDays.");
     }
 
     private static long days(String member, @Nullable Long given) {
         long days = given == null ? -1 : given;
-        require(
+        INVALID.unless(
                 days == -1 || (days > 0 && days <= MAX_DAYS),
                 member + " must be from 1 to 36500, or -1 for never.");
         return days;

@@ -1,19 +1,25 @@
 package io.gantry.control.services.backup.api;
 
-import static io.gantry.control.services.backup.api.BackupRequests.require;
+import static io.gantry.control.services.backup.api.BackupRequests.INVALID;
+import static io.gantry.control.services.backup.api.BackupRequests.PAGING;
+import static io.gantry.control.services.backup.api.BackupResources.PLAN;
+import static io.gantry.control.services.backup.api.BackupResources.TAGS;
 import static io.gantry.control.services.backup.core.AwsBackupState.PLANS;
 import static io.gantry.control.services.backup.core.AwsBackupState.VAULTS;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.schedule.Schedule;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.backup.core.AwsBackupState;
 import io.gantry.control.services.backup.core.BackupJobRow;
 import io.gantry.control.services.backup.core.PlanRow;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.backup.model.BackupPlan;
@@ -37,13 +43,27 @@ public final class PlanApi {
 
     private PlanApi() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(CreateBackupPlanRequest.class, PlanApi::create)
-                .writes(UpdateBackupPlanRequest.class, PlanApi::update)
-                .writes(DeleteBackupPlanRequest.class, PlanApi::delete)
-                .reads(GetBackupPlanRequest.class, PlanApi::get)
-                .reads(ListBackupPlansRequest.class, PlanApi::list);
+    public static void declare(ServiceApi service) {
+        planMembers(service.write(CreateBackupPlanRequest.class, PlanApi::create))
+                .creates(PLAN)
+                .tagsIn("BackupPlanTags");
+        planMembers(service.write(UpdateBackupPlanRequest.class, PlanApi::update)).on(PLAN);
+        service.write(DeleteBackupPlanRequest.class, PlanApi::delete).on(PLAN);
+        service.read(GetBackupPlanRequest.class, PlanApi::get)
+                .on(PLAN)
+                .restricts("VersionId", "the latest")
+                .withoutEffect("MaxScheduledRunsPreview");
+        service.read(ListBackupPlansRequest.class, PlanApi::list).withoutEffect("IncludeDeleted");
+    }
+
+    private static Operation<?> planMembers(Operation<?> operation) {
+        return operation
+                .restricts("BackupPlan", "without copies to other vaults and malware scans")
+                .withoutEffect(
+                        "BackupPlan.AdvancedBackupSettings",
+                        "BackupPlan.Rules.EnableContinuousBackup",
+                        "BackupPlan.Rules.IndexActions",
+                        "BackupPlan.Rules.Lifecycle.MoveToColdStorageAfterDays");
     }
 
     private static SdkPojo create(RequestContext context, CreateBackupPlanRequest request) {
@@ -55,7 +75,7 @@ public final class PlanApi {
                         .build();
         Resource<PlanRow> row =
                 Resource.of(id, PlanRow.of(plan, null, context.node().clock().nowMillis()))
-                        .withTags(BackupRequests.tags(request.backupPlanTags()));
+                        .withTags(RequestMembers.tags(request, "BackupPlanTags"));
         return ModelCopy.into(
                         CreateBackupPlanResponse.builder(),
                         BackupRequests.createOnce(context, PLANS, row).model().plan())
@@ -63,46 +83,42 @@ public final class PlanApi {
     }
 
     private static SdkPojo update(RequestContext context, UpdateBackupPlanRequest request) {
-        Resource<PlanRow> stored =
-                context.resources(PLANS)
-                        .update(
-                                request.backupPlanId(),
-                                row -> {
-                                    GetBackupPlanResponse old = row.model().plan();
-                                    GetBackupPlanResponse plan =
-                                            version(context, row.id(), request.backupPlan())
-                                                    .creatorRequestId(old.creatorRequestId())
-                                                    .creationDate(old.creationDate())
-                                                    .lastExecutionDate(old.lastExecutionDate())
-                                                    .build();
-                                    return row.withModel(
-                                            PlanRow.of(
-                                                    plan,
-                                                    row.model(),
-                                                    context.node().clock().nowMillis()));
-                                });
+        var stored =
+                PLAN.update(context, request, row -> updated(context, row, request.backupPlan()));
         return ModelCopy.into(UpdateBackupPlanResponse.builder(), stored.model().plan()).build();
+    }
+
+    private static Resource<PlanRow> updated(
+            RequestContext context, Resource<PlanRow> row, BackupPlanInput input) {
+        GetBackupPlanResponse old = row.model().plan();
+        GetBackupPlanResponse plan =
+                version(context, row.id(), input)
+                        .creatorRequestId(old.creatorRequestId())
+                        .creationDate(old.creationDate())
+                        .lastExecutionDate(old.lastExecutionDate())
+                        .build();
+        return row.withModel(PlanRow.of(plan, row.model(), context.node().clock().nowMillis()));
     }
 
     private static GetBackupPlanResponse.Builder version(
             RequestContext context, String id, BackupPlanInput input) {
         BackupPlan plan = ModelCopy.into(BackupPlan.builder(), input).build();
-        require(
+        INVALID.unless(
                 plan.backupPlanName().matches("[A-Za-z0-9_. -]{1,50}"),
                 "BackupPlanName must have 1 to 50 letters, digits, spaces or '-_.' characters.");
-        require(
+        INVALID.unless(
                 !plan.rules().isEmpty() && plan.rules().size() <= MAX_RULES,
                 "A backup plan must have 1 to 50 rules.");
-        require(
+        INVALID.unless(
                 plan.rules().stream().map(BackupRule::ruleName).distinct().count()
                         == plan.rules().size(),
                 "The names of a plan's rules must be unique.");
-        require(plan.scanSettings().isEmpty(), "Gantry does not support malware scans.");
+        INVALID.unless(plan.scanSettings().isEmpty(), "Gantry does not support malware scans.");
         List<BackupRule> rules =
                 plan.rules().stream().map(rule -> rule(context, id, rule)).toList();
         return GetBackupPlanResponse.builder()
                 .backupPlanId(id)
-                .backupPlanArn(context.arn("backup", "backup-plan:" + id))
+                .backupPlanArn(PLAN.arn(context.region(), id))
                 .versionId(context.node().ids().uuid().toString())
                 .advancedBackupSettings(
                         plan.hasAdvancedBackupSettings() ? plan.advancedBackupSettings() : null)
@@ -110,17 +126,18 @@ public final class PlanApi {
     }
 
     private static BackupRule rule(RequestContext context, String planId, BackupRule given) {
-        require(
+        INVALID.unless(
                 given.copyActions().isEmpty()
                         && given.targetLogicallyAirGappedBackupVaultArn() == null,
                 "Gantry does not support copies to other vaults: all vaults share one object store.");
-        require(given.scanActions().isEmpty(), "Gantry does not support malware scans.");
+        INVALID.unless(given.scanActions().isEmpty(), "Gantry does not support malware scans.");
         BackupRequests.validateWindows(given.startWindowMinutes(), given.completionWindowMinutes());
         BackupRequests.validateLifecycle(given.lifecycle());
-        BackupRequests.tags(given.recoveryPointTags());
+        Map<String, String> tags = TAGS.validate(given, "RecoveryPointTags");
         context.resources(VAULTS).get(given.targetBackupVaultName());
         BackupRule rule =
                 given.toBuilder()
+                        .recoveryPointTags(given.hasRecoveryPointTags() ? tags : null)
                         .ruleId(AwsBackupState.derivedId(planId, given.ruleName()))
                         .scheduleExpressionTimezone(
                                 Objects.requireNonNullElse(
@@ -134,29 +151,25 @@ public final class PlanApi {
                                         given.completionWindowMinutes(),
                                         BackupJobRow.DEFAULT_COMPLETION_WINDOW_MINUTES))
                         .build();
-        try {
-            require(
-                    !(PlanRow.schedule(rule) instanceof Schedule.At),
-                    "The schedule of a rule must be a cron or rate expression.");
-        } catch (IllegalArgumentException malformed) {
-            throw BackupRequests.invalid(
-                    "Invalid schedule of the rule %s. %s"
-                            .formatted(rule.ruleName(), malformed.getMessage()));
-        }
+        Schedule schedule =
+                INVALID.parsing(
+                        "Invalid schedule of the rule %s. ".formatted(rule.ruleName()),
+                        () -> PlanRow.schedule(rule));
+        INVALID.unless(
+                !(schedule instanceof Schedule.At),
+                "The schedule of a rule must be a cron or rate expression.");
         return rule;
     }
 
     private static SdkPojo delete(RequestContext context, DeleteBackupPlanRequest request) {
-        GetBackupPlanResponse plan =
-                context.resources(PLANS).delete(request.backupPlanId()).model().plan();
+        GetBackupPlanResponse plan = PLAN.delete(context, request).model().plan();
         return ModelCopy.into(DeleteBackupPlanResponse.builder(), plan)
                 .deletionDate(context.node().clock().now())
                 .build();
     }
 
     private static SdkPojo get(RequestContext context, GetBackupPlanRequest request) {
-        GetBackupPlanResponse plan =
-                context.resources(PLANS).get(request.backupPlanId()).model().plan();
+        GetBackupPlanResponse plan = PLAN.get(context, request).model().plan();
         if (!BackupRequests.passes(request.versionId(), plan.versionId())) {
             throw AwsErrors.of(
                     "ResourceNotFoundException",
@@ -166,24 +179,16 @@ public final class PlanApi {
     }
 
     private static SdkPojo list(RequestContext context, ListBackupPlansRequest request) {
-        var page =
-                BackupRequests.page(
-                        request,
-                        context.resources(PLANS).list("").map(row -> row.model().plan()),
-                        GetBackupPlanResponse::backupPlanId);
+        var page = PAGING.page(request, PLAN.list(context.scope()));
         return ListBackupPlansResponse.builder()
-                .backupPlansList(
-                        page.rows().stream()
-                                .map(
-                                        plan ->
-                                                ModelCopy.into(
-                                                                BackupPlansListMember.builder(),
-                                                                plan)
-                                                        .backupPlanName(
-                                                                plan.backupPlan().backupPlanName())
-                                                        .build())
-                                .toList())
+                .backupPlansList(page.map(row -> summary(row.model().plan())))
                 .nextToken(page.nextToken())
+                .build();
+    }
+
+    private static BackupPlansListMember summary(GetBackupPlanResponse plan) {
+        return ModelCopy.into(BackupPlansListMember.builder(), plan)
+                .backupPlanName(plan.backupPlan().backupPlanName())
                 .build();
     }
 }

@@ -1,15 +1,16 @@
 package io.gantry.control.services.backup.api;
 
+import static io.gantry.control.services.backup.api.BackupRequests.PAGING;
 import static io.gantry.control.services.backup.api.BackupRequests.passes;
+import static io.gantry.control.services.backup.api.BackupResources.VAULT;
+import static io.gantry.control.services.backup.api.BackupResources.onPoint;
 import static io.gantry.control.services.backup.core.AwsBackupState.RECOVERY_POINTS;
-import static io.gantry.control.services.backup.core.AwsBackupState.VAULTS;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
-import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.backup.core.AwsBackupState;
 import io.gantry.control.services.backup.core.RecoveryPointRow;
@@ -20,7 +21,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.backup.model.DeleteRecoveryPointRequest;
-import software.amazon.awssdk.services.backup.model.DeleteRecoveryPointResponse;
 import software.amazon.awssdk.services.backup.model.DescribeProtectedResourceRequest;
 import software.amazon.awssdk.services.backup.model.DescribeProtectedResourceResponse;
 import software.amazon.awssdk.services.backup.model.DescribeRecoveryPointRequest;
@@ -44,41 +44,27 @@ import software.amazon.awssdk.services.backup.model.UpdateRecoveryPointLifecycle
 public final class RecoveryPointApi {
     private RecoveryPointApi() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .reads(
-                        DescribeRecoveryPointRequest.class,
-                        (context, request) -> get(context, request).model().point())
-                .reads(
-                        GetRecoveryPointRestoreMetadataRequest.class,
-                        (context, request) -> {
-                            RecoveryPointRow row = get(context, request).model();
-                            return ModelCopy.into(
-                                            GetRecoveryPointRestoreMetadataResponse.builder(),
-                                            row.point())
-                                    .restoreMetadata(row.restoreMetadata())
-                                    .build();
-                        })
-                .writes(
-                        DeleteRecoveryPointRequest.class,
-                        (context, request) -> {
-                            update(
-                                    context,
-                                    request,
-                                    row ->
-                                            row.with(
-                                                    point ->
-                                                            point.status(
-                                                                    RecoveryPointStatus.DELETING)));
-                            return DeleteRecoveryPointResponse.builder().build();
-                        })
-                .writes(
-                        UpdateRecoveryPointLifecycleRequest.class,
-                        RecoveryPointApi::updateLifecycle)
-                .reads(ListRecoveryPointsByBackupVaultRequest.class, RecoveryPointApi::listByVault)
-                .reads(ListRecoveryPointsByResourceRequest.class, RecoveryPointApi::listByResource)
-                .reads(DescribeProtectedResourceRequest.class, RecoveryPointApi::describeResource)
-                .reads(ListProtectedResourcesRequest.class, RecoveryPointApi::listResources);
+    public static void declare(ServiceApi service) {
+        onPoint(service.read(DescribeRecoveryPointRequest.class, RecoveryPointApi::describe))
+                .withoutEffect("BackupVaultAccountId");
+        onPoint(
+                        service.read(
+                                GetRecoveryPointRestoreMetadataRequest.class,
+                                RecoveryPointApi::metadata))
+                .withoutEffect("BackupVaultAccountId");
+        onPoint(service.writeVoid(DeleteRecoveryPointRequest.class, RecoveryPointApi::delete));
+        onPoint(
+                        service.write(
+                                UpdateRecoveryPointLifecycleRequest.class,
+                                RecoveryPointApi::updateLifecycle))
+                .withoutEffect("Lifecycle.MoveToColdStorageAfterDays");
+        service.read(ListRecoveryPointsByBackupVaultRequest.class, RecoveryPointApi::listByVault)
+                .on(VAULT)
+                .withoutEffect("BackupVaultAccountId");
+        service.read(ListRecoveryPointsByResourceRequest.class, RecoveryPointApi::listByResource)
+                .withoutEffect("ManagedByAWSBackupOnly");
+        service.read(DescribeProtectedResourceRequest.class, RecoveryPointApi::describeResource);
+        service.read(ListProtectedResourcesRequest.class, RecoveryPointApi::listResources);
     }
 
     /** Rejects a recovery point that is being deleted. */
@@ -90,11 +76,8 @@ public final class RecoveryPointApi {
     }
 
     private static Resource<RecoveryPointRow> get(RequestContext context, SdkPojo request) {
-        String vault =
-                context.resources(VAULTS).get(RequestMembers.text(request, "BackupVaultName")).id();
-        Resource<RecoveryPointRow> row =
-                context.resources(RECOVERY_POINTS)
-                        .get(RequestMembers.text(request, "RecoveryPointArn"));
+        String vault = VAULT.get(context, request).id();
+        Resource<RecoveryPointRow> row = BackupResources.recoveryPoint(context, request);
         if (!row.model().point().backupVaultName().equals(vault)) {
             throw AwsErrors.of(RECOVERY_POINTS.notFound(row.id()));
         }
@@ -112,6 +95,25 @@ public final class RecoveryPointApi {
                 .model();
     }
 
+    private static SdkPojo describe(RequestContext context, DescribeRecoveryPointRequest request) {
+        return get(context, request).model().point();
+    }
+
+    private static SdkPojo metadata(
+            RequestContext context, GetRecoveryPointRestoreMetadataRequest request) {
+        RecoveryPointRow row = get(context, request).model();
+        return ModelCopy.into(GetRecoveryPointRestoreMetadataResponse.builder(), row.point())
+                .restoreMetadata(row.restoreMetadata())
+                .build();
+    }
+
+    private static void delete(RequestContext context, DeleteRecoveryPointRequest request) {
+        update(
+                context,
+                request,
+                row -> row.with(point -> point.status(RecoveryPointStatus.DELETING)));
+    }
+
     private static SdkPojo updateLifecycle(
             RequestContext context, UpdateRecoveryPointLifecycleRequest request) {
         BackupRequests.validateLifecycle(request.lifecycle());
@@ -126,43 +128,18 @@ public final class RecoveryPointApi {
 
     private static SdkPojo listByVault(
             RequestContext context, ListRecoveryPointsByBackupVaultRequest request) {
-        String vault = context.resources(VAULTS).get(request.backupVaultName()).id();
-        var page =
-                page(
-                        request,
-                        points(context.resources(RECOVERY_POINTS).list(""))
-                                .filter(
-                                        point ->
-                                                point.backupVaultName().equals(vault)
-                                                        && passes(
-                                                                request.byResourceArn(),
-                                                                point.resourceArn())
-                                                        && passes(
-                                                                request.byResourceType(),
-                                                                point.resourceType())
-                                                        && passes(
-                                                                request.byBackupPlanId(),
-                                                                point.createdBy() == null
-                                                                        ? null
-                                                                        : point.createdBy()
-                                                                                .backupPlanId())
-                                                        && request.byParentRecoveryPointArn()
-                                                                == null
-                                                        && BackupRequests.between(
-                                                                request.byCreatedAfter(),
-                                                                point.creationDate(),
-                                                                request.byCreatedBefore())));
+        String vault = VAULT.get(context, request).id();
+        var inVault =
+                points(context.resources(RECOVERY_POINTS).list(""))
+                        .filter(point -> point.backupVaultName().equals(vault));
+        var page = page(request, inVault.filter(point -> matches(request, point)));
+        var listed =
+                page.map(
+                        point ->
+                                ModelCopy.into(RecoveryPointByBackupVault.builder(), point)
+                                        .build());
         return ListRecoveryPointsByBackupVaultResponse.builder()
-                .recoveryPoints(
-                        page.rows().stream()
-                                .map(
-                                        point ->
-                                                ModelCopy.into(
-                                                                RecoveryPointByBackupVault
-                                                                        .builder(),
-                                                                point)
-                                                        .build())
-                                .toList())
+                .recoveryPoints(listed)
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -177,15 +154,11 @@ public final class RecoveryPointApi {
                                         context.state(), request.resourceArn())));
         return ListRecoveryPointsByResourceResponse.builder()
                 .recoveryPoints(
-                        page.rows().stream()
-                                .map(
-                                        point ->
-                                                ModelCopy.into(
-                                                                RecoveryPointByResource.builder(),
-                                                                point)
-                                                        .backupSizeBytes(point.backupSizeInBytes())
-                                                        .build())
-                                .toList())
+                        page.map(
+                                point ->
+                                        ModelCopy.into(RecoveryPointByResource.builder(), point)
+                                                .backupSizeBytes(point.backupSizeInBytes())
+                                                .build()))
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -211,7 +184,7 @@ public final class RecoveryPointApi {
     private static SdkPojo listResources(
             RequestContext context, ListProtectedResourcesRequest request) {
         var page =
-                BackupRequests.page(
+                PAGING.page(
                         request,
                         protectedResources(context.resources(RECOVERY_POINTS).list("")),
                         ProtectedResource::resourceArn);
@@ -250,10 +223,22 @@ public final class RecoveryPointApi {
 
     private static Pages.Page<DescribeRecoveryPointResponse> page(
             SdkPojo request, Stream<DescribeRecoveryPointResponse> points) {
-        return BackupRequests.page(
+        return PAGING.page(
                 request,
                 points,
                 point ->
                         BackupRequests.latestFirst(point.creationDate(), point.recoveryPointArn()));
+    }
+
+    private static boolean matches(
+            ListRecoveryPointsByBackupVaultRequest request, DescribeRecoveryPointResponse point) {
+        return passes(request.byResourceArn(), point.resourceArn())
+                && passes(request.byResourceType(), point.resourceType())
+                && passes(
+                        request.byBackupPlanId(),
+                        point.createdBy() == null ? null : point.createdBy().backupPlanId())
+                && request.byParentRecoveryPointArn() == null
+                && BackupRequests.between(
+                        request.byCreatedAfter(), point.creationDate(), request.byCreatedBefore());
     }
 }

@@ -1,16 +1,20 @@
 package io.gantry.control.services.backup.api;
 
+import static io.gantry.control.services.backup.api.BackupRequests.INVALID;
+import static io.gantry.control.services.backup.api.BackupRequests.PAGING;
 import static io.gantry.control.services.backup.api.BackupRequests.between;
 import static io.gantry.control.services.backup.api.BackupRequests.passes;
+import static io.gantry.control.services.backup.api.BackupResources.onPoint;
 import static io.gantry.control.services.backup.core.AwsBackupState.RECOVERY_POINTS;
 import static io.gantry.control.services.backup.core.AwsBackupState.RESTORE_JOBS;
 
 import io.gantry.control.aws.Launchers;
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.backup.controller.JobEvents;
+import io.gantry.control.services.backup.core.AwsBackupState;
 import io.gantry.control.services.backup.core.RecoveryPointRow;
 import io.gantry.control.services.backup.core.RestoreJobRow;
 import io.gantry.control.services.backup.resource.ResourceDrivers;
@@ -34,29 +38,20 @@ import software.amazon.awssdk.services.backup.model.StartRestoreJobResponse;
 public record RestoreJobApi(ResourceDrivers drivers) {
     private static final int MAX_METADATA_LENGTH = 16 << 10;
 
-    public void serve(Operations operations) {
-        operations
-                .writes(StartRestoreJobRequest.class, this::start)
-                .reads(
-                        DescribeRestoreJobRequest.class,
-                        (context, request) ->
-                                ModelCopy.into(
-                                                DescribeRestoreJobResponse.builder(),
-                                                context.resources(RESTORE_JOBS)
-                                                        .get(request.restoreJobId())
-                                                        .model()
-                                                        .job())
-                                        .build())
-                .reads(ListRestoreJobsRequest.class, RestoreJobApi::list);
+    public void declare(ServiceApi service) {
+        onPoint(service.write(StartRestoreJobRequest.class, this::start))
+                .passesRoles(AwsBackupState.SERVICE_PRINCIPAL)
+                .restricts("Metadata", "without ItemsToRestore");
+        service.read(DescribeRestoreJobRequest.class, RestoreJobApi::describe);
+        service.read(ListRestoreJobsRequest.class, RestoreJobApi::list);
     }
 
     private SdkPojo start(RequestContext context, StartRestoreJobRequest request) {
         BackupRequests.validateRole(request.iamRoleArn());
-        Resource<RecoveryPointRow> source =
-                context.resources(RECOVERY_POINTS).get(request.recoveryPointArn());
+        Resource<RecoveryPointRow> source = BackupResources.recoveryPoint(context, request);
         DescribeRecoveryPointResponse point =
                 RecoveryPointApi.requireAvailable(source.model()).point();
-        BackupRequests.require(
+        INVALID.unless(
                 passes(request.resourceType(), point.resourceType()),
                 "The recovery point is of the resource type " + point.resourceType() + ".");
         Map<String, String> metadata =
@@ -103,7 +98,7 @@ public record RestoreJobApi(ResourceDrivers drivers) {
     /** Clients spell the keys in any letter case. An empty value counts as unset. */
     private static Map<String, String> metadata(
             Map<String, String> defaults, Map<String, String> given) {
-        BackupRequests.require(
+        INVALID.unless(
                 given.toString().length() <= MAX_METADATA_LENGTH, "The metadata may take 16 KiB.");
         var merged = new TreeMap<String, String>();
         for (Map<String, String> each : List.of(defaults, given)) {
@@ -117,31 +112,19 @@ public record RestoreJobApi(ResourceDrivers drivers) {
         return merged;
     }
 
+    private static SdkPojo describe(RequestContext context, DescribeRestoreJobRequest request) {
+        var row = context.resources(RESTORE_JOBS).get(request.restoreJobId());
+        return ModelCopy.into(DescribeRestoreJobResponse.builder(), row.model().job()).build();
+    }
+
     private static SdkPojo list(RequestContext context, ListRestoreJobsRequest request) {
         Stream<RestoreJobsListMember> jobs =
                 context.resources(RESTORE_JOBS)
                         .list("")
                         .map(row -> row.model().job())
-                        .filter(
-                                job ->
-                                        passes(request.byStatusAsString(), job.statusAsString())
-                                                && passes(
-                                                        request.byResourceType(),
-                                                        job.resourceType())
-                                                && passes(request.byAccountId(), job.accountId())
-                                                && passes(
-                                                        request.byParentJobId(), job.parentJobId())
-                                                && request.byRestoreTestingPlanArn() == null
-                                                && between(
-                                                        request.byCreatedAfter(),
-                                                        job.creationDate(),
-                                                        request.byCreatedBefore())
-                                                && between(
-                                                        request.byCompleteAfter(),
-                                                        job.completionDate(),
-                                                        request.byCompleteBefore()));
+                        .filter(job -> matches(request, job));
         var page =
-                BackupRequests.page(
+                PAGING.page(
                         request,
                         jobs,
                         job -> BackupRequests.latestFirst(job.creationDate(), job.restoreJobId()));
@@ -149,5 +132,18 @@ public record RestoreJobApi(ResourceDrivers drivers) {
                 .restoreJobs(page.rows())
                 .nextToken(page.nextToken())
                 .build();
+    }
+
+    private static boolean matches(ListRestoreJobsRequest request, RestoreJobsListMember job) {
+        return passes(request.byStatusAsString(), job.statusAsString())
+                && passes(request.byResourceType(), job.resourceType())
+                && passes(request.byAccountId(), job.accountId())
+                && passes(request.byParentJobId(), job.parentJobId())
+                && request.byRestoreTestingPlanArn() == null
+                && between(request.byCreatedAfter(), job.creationDate(), request.byCreatedBefore())
+                && between(
+                        request.byCompleteAfter(),
+                        job.completionDate(),
+                        request.byCompleteBefore());
     }
 }

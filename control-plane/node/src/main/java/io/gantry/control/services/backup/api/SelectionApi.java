@@ -1,16 +1,19 @@
 package io.gantry.control.services.backup.api;
 
-import static io.gantry.control.services.backup.api.BackupRequests.require;
+import static io.gantry.control.services.backup.api.BackupRequests.INVALID;
+import static io.gantry.control.services.backup.api.BackupRequests.PAGING;
+import static io.gantry.control.services.backup.api.BackupResources.PLAN;
 import static io.gantry.control.services.backup.core.AwsBackupState.PLANS;
 import static io.gantry.control.services.backup.core.AwsBackupState.SELECTIONS;
 
 import io.gantry.common.model.Arn;
 import io.gantry.control.aws.Launchers;
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.services.backup.core.AwsBackupState;
 import io.gantry.control.services.backup.core.SelectionRow;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +24,6 @@ import software.amazon.awssdk.services.backup.model.Conditions;
 import software.amazon.awssdk.services.backup.model.CreateBackupSelectionRequest;
 import software.amazon.awssdk.services.backup.model.CreateBackupSelectionResponse;
 import software.amazon.awssdk.services.backup.model.DeleteBackupSelectionRequest;
-import software.amazon.awssdk.services.backup.model.DeleteBackupSelectionResponse;
 import software.amazon.awssdk.services.backup.model.GetBackupSelectionRequest;
 import software.amazon.awssdk.services.backup.model.GetBackupSelectionResponse;
 import software.amazon.awssdk.services.backup.model.ListBackupSelectionsRequest;
@@ -36,28 +38,18 @@ public final class SelectionApi {
 
     private SelectionApi() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(CreateBackupSelectionRequest.class, SelectionApi::create)
-                .writes(
-                        DeleteBackupSelectionRequest.class,
-                        (context, request) -> {
-                            context.resources(SELECTIONS)
-                                    .delete(request.backupPlanId() + '/' + request.selectionId());
-                            return DeleteBackupSelectionResponse.builder().build();
-                        })
-                .reads(
-                        GetBackupSelectionRequest.class,
-                        (context, request) ->
-                                context.resources(SELECTIONS)
-                                        .get(request.backupPlanId() + '/' + request.selectionId())
-                                        .model()
-                                        .selection())
-                .reads(ListBackupSelectionsRequest.class, SelectionApi::list);
+    public static void declare(ServiceApi service) {
+        service.write(CreateBackupSelectionRequest.class, SelectionApi::create)
+                .on(PLAN)
+                .passesRoles(AwsBackupState.SERVICE_PRINCIPAL)
+                .restricts("BackupSelection", "without S3 buckets");
+        service.writeVoid(DeleteBackupSelectionRequest.class, SelectionApi::delete).on(PLAN);
+        service.read(GetBackupSelectionRequest.class, SelectionApi::get).on(PLAN);
+        service.read(ListBackupSelectionsRequest.class, SelectionApi::list).on(PLAN);
     }
 
     private static SdkPojo create(RequestContext context, CreateBackupSelectionRequest request) {
-        String planId = request.backupPlanId();
+        String planId = PLAN.get(context, request).id();
         String id = BackupRequests.id(context, request.creatorRequestId(), planId);
         GetBackupSelectionResponse selection =
                 ModelCopy.into(GetBackupSelectionResponse.builder(), request)
@@ -79,12 +71,12 @@ public final class SelectionApi {
 
     private static BackupSelection validated(BackupSelection selection) {
         BackupRequests.validateRole(selection.iamRoleArn());
-        require(
+        INVALID.unless(
                 !selection.resources().isEmpty() || !selection.listOfTags().isEmpty(),
                 "Either ListOfTags or Resources must be non-empty. For all resources, use \"*\".");
         validateArns(selection.resources());
         validateArns(selection.notResources());
-        require(
+        INVALID.unless(
                 selection.resources().stream().noneMatch(arn -> arn.startsWith("arn:aws:s3:")),
                 "Gantry backs up EBS volumes and EFS file systems, not S3 buckets.");
         Conditions conditions =
@@ -96,10 +88,10 @@ public final class SelectionApi {
                         conditions.stringNotEquals(),
                         conditions.stringLike(),
                         conditions.stringNotLike())) {
-            require(
+            INVALID.unless(
                     list.size() <= MAX_CONDITIONS,
                     "A selection can have 30 conditions of each kind.");
-            require(
+            INVALID.unless(
                     list.stream()
                             .allMatch(
                                     each ->
@@ -118,44 +110,42 @@ public final class SelectionApi {
 
     private static void validateArns(List<String> arns) {
         for (String arn : arns) {
-            require(
+            INVALID.unless(
                     arn != null && arn.length() <= MAX_TEXT_LENGTH,
                     "An ARN may have 512 characters.");
-            require(
+            INVALID.unless(
                     arn.equals("*")
                             || (arn.startsWith("arn:") && arn.contains("*"))
                             || Arn.parse(arn) != null,
                     "'%s' is not an ARN.".formatted(arn));
         }
-        require(
+        INVALID.unless(
                 arns.size() <= MAX_ARNS
                         && arns.stream().filter(arn -> arn.contains("*")).count() <= MAX_PATTERNS,
                 "A selection can list 500 ARNs, 30 of them with wildcards.");
     }
 
+    private static void delete(RequestContext context, DeleteBackupSelectionRequest request) {
+        context.resources(SELECTIONS)
+                .delete(() -> PLAN.get(context, request).id() + '/' + request.selectionId());
+    }
+
+    private static SdkPojo get(RequestContext context, GetBackupSelectionRequest request) {
+        String id = PLAN.get(context, request).id() + '/' + request.selectionId();
+        return context.resources(SELECTIONS).get(id).model().selection();
+    }
+
     private static SdkPojo list(RequestContext context, ListBackupSelectionsRequest request) {
-        String planId = context.resources(PLANS).get(request.backupPlanId()).id();
-        var page =
-                BackupRequests.page(
-                        request,
-                        context.resources(SELECTIONS)
-                                .list(planId + '/')
-                                .map(row -> row.model().selection()),
-                        GetBackupSelectionResponse::selectionId);
+        String planId = PLAN.get(context, request).id();
+        var page = PAGING.page(request, context.resources(SELECTIONS).list(planId + '/'));
         return ListBackupSelectionsResponse.builder()
-                .backupSelectionsList(
-                        page.rows().stream()
-                                .map(
-                                        each ->
-                                                ModelCopy.into(
-                                                                ModelCopy.into(
-                                                                        BackupSelectionsListMember
-                                                                                .builder(),
-                                                                        each),
-                                                                each.backupSelection())
-                                                        .build())
-                                .toList())
+                .backupSelectionsList(page.map(row -> summary(row.model().selection())))
                 .nextToken(page.nextToken())
                 .build();
+    }
+
+    private static BackupSelectionsListMember summary(GetBackupSelectionResponse selection) {
+        var summary = ModelCopy.into(BackupSelectionsListMember.builder(), selection);
+        return ModelCopy.into(summary, selection.backupSelection()).build();
     }
 }

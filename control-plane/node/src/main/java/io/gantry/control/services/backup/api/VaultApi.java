@@ -1,11 +1,14 @@
 package io.gantry.control.services.backup.api;
 
+import static io.gantry.control.services.backup.api.BackupRequests.PAGING;
+import static io.gantry.control.services.backup.api.BackupResources.VAULT;
 import static io.gantry.control.services.backup.core.AwsBackupState.RECOVERY_POINTS;
 import static io.gantry.control.services.backup.core.AwsBackupState.VAULTS;
 
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Reference;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.backup.core.AwsBackupState;
@@ -14,7 +17,6 @@ import software.amazon.awssdk.services.backup.model.BackupVaultListMember;
 import software.amazon.awssdk.services.backup.model.CreateBackupVaultRequest;
 import software.amazon.awssdk.services.backup.model.CreateBackupVaultResponse;
 import software.amazon.awssdk.services.backup.model.DeleteBackupVaultRequest;
-import software.amazon.awssdk.services.backup.model.DeleteBackupVaultResponse;
 import software.amazon.awssdk.services.backup.model.DescribeBackupVaultRequest;
 import software.amazon.awssdk.services.backup.model.DescribeBackupVaultResponse;
 import software.amazon.awssdk.services.backup.model.ListBackupVaultsRequest;
@@ -25,45 +27,35 @@ import software.amazon.awssdk.services.backup.model.VaultType;
 public final class VaultApi {
     private VaultApi() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(CreateBackupVaultRequest.class, VaultApi::create)
-                .writes(
-                        DeleteBackupVaultRequest.class,
-                        (context, request) -> {
-                            context.resources(VAULTS).delete(request.backupVaultName());
-                            return DeleteBackupVaultResponse.builder().build();
-                        })
-                .reads(DescribeBackupVaultRequest.class, VaultApi::describe)
-                .reads(ListBackupVaultsRequest.class, VaultApi::list);
+    public static void declare(ServiceApi service) {
+        service.write(CreateBackupVaultRequest.class, VaultApi::create)
+                .creates(VAULT)
+                .tagsIn("BackupVaultTags")
+                .withoutEffect("EncryptionKeyArn");
+        service.writeVoid(DeleteBackupVaultRequest.class, VAULT::delete).on(VAULT);
+        service.read(DescribeBackupVaultRequest.class, VaultApi::describe)
+                .on(VAULT)
+                .withoutEffect("BackupVaultAccountId");
+        service.read(ListBackupVaultsRequest.class, VaultApi::list);
     }
 
     private static SdkPojo create(RequestContext context, CreateBackupVaultRequest request) {
         String name = request.backupVaultName();
-        Resource<BackupVaultListMember> row = context.resources(VAULTS).find(name);
-        if (row == null
-                || request.creatorRequestId() == null
-                || !request.creatorRequestId().equals(row.model().creatorRequestId())) {
-            BackupVaultListMember vault =
-                    ModelCopy.into(
-                                    AwsBackupState.newVault(
-                                            context.region(), name, context.node().clock().now()),
-                                    request)
-                            .build();
-            row =
-                    context.resources(VAULTS)
-                            .create(
-                                    Resource.of(name, vault)
-                                            .withTags(
-                                                    BackupRequests.tags(
-                                                            request.backupVaultTags())));
+        String token = request.creatorRequestId();
+        var row = VAULT.find(context.scope(), name);
+        if (row == null || token == null || !token.equals(row.model().creatorRequestId())) {
+            var empty =
+                    AwsBackupState.newVault(context.region(), name, context.node().clock().now());
+            var vault =
+                    Resource.of(name, ModelCopy.into(empty, request).build())
+                            .withTags(RequestMembers.tags(request, "BackupVaultTags"));
+            row = context.resources(VAULTS).create(vault);
         }
         return ModelCopy.into(CreateBackupVaultResponse.builder(), row.model()).build();
     }
 
     private static SdkPojo describe(RequestContext context, DescribeBackupVaultRequest request) {
-        Resource<BackupVaultListMember> row =
-                context.resources(VAULTS).get(request.backupVaultName());
+        Resource<BackupVaultListMember> row = VAULT.get(context, request);
         return ModelCopy.into(DescribeBackupVaultResponse.builder(), counted(context, row)).build();
     }
 
@@ -72,11 +64,9 @@ public final class VaultApi {
                 !Boolean.TRUE.equals(request.byShared())
                         && BackupRequests.passes(
                                 request.byVaultTypeAsString(), VaultType.BACKUP_VAULT.toString());
-        var page =
-                BackupRequests.page(
-                        request, context.resources(VAULTS).list("").filter(_ -> own), Resource::id);
+        var page = PAGING.page(request, VAULT.list(context.scope()).filter(_ -> own));
         return ListBackupVaultsResponse.builder()
-                .backupVaultList(page.rows().stream().map(row -> counted(context, row)).toList())
+                .backupVaultList(page.map(row -> counted(context, row)))
                 .nextToken(page.nextToken())
                 .build();
     }
