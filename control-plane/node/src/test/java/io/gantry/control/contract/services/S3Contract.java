@@ -52,6 +52,15 @@ final class S3Contract extends ServiceContract<S3Client> {
         super("s3", S3Client.class);
         global();
         write(c -> c.createBucket(r -> r.bucket("new"))).creates(bucket, "arn:aws:s3:::new");
+        write(
+                        c ->
+                                c.createBucket(
+                                        r ->
+                                                r.bucket("new")
+                                                        .createBucketConfiguration(
+                                                                b -> b.tags(tags(Tag::builder)))))
+                .on("arn:aws:s3:::new")
+                .needs("s3:TagResource", () -> "arn:aws:s3:::new");
         read(c -> c.listBuckets(_ -> {})).lists(bucket).action("s3:ListAllMyBuckets");
         read(c -> c.headBucket(r -> r.bucket(bucket.name()))).action("s3:ListBucket");
         read(c -> c.getBucketLocation(r -> r.bucket(bucket.name())));

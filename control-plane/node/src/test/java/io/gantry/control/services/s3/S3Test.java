@@ -9,7 +9,9 @@ import io.gantry.common.wire.Identity;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.services.s3.api.ObjectReader;
+import io.gantry.control.services.s3.core.BucketCommands;
 import io.gantry.control.services.s3.core.Expiry;
+import io.gantry.control.services.s3.core.S3State;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -497,5 +499,40 @@ class S3Test {
                                 "copy",
                                 null,
                                 100));
+    }
+
+    @Test
+    void aReservedTagIsRejectedUnlessItIsStoredAlready() {
+        Tag reserved = Tag.builder().key("aws:old").value("1").build();
+        Tag team = Tag.builder().key("team").value("blue").build();
+        var bucket = node.log.state().get(S3State.BUCKETS).get(BUCKET).ref();
+        node.submit(
+                new BucketCommands.Configure(
+                        bucket,
+                        "tagging",
+                        "{\"TagSet\": [{\"Key\": \"aws:old\", \"Value\": \"1\"}]}"));
+        s3.putBucketTagging(r -> r.bucket(BUCKET).tagging(t -> t.tagSet(reserved, team)));
+        assertThat(s3.getBucketTagging(r -> r.bucket(BUCKET)).tagSet())
+                .containsExactly(reserved, team);
+        s3.putBucketTagging(r -> r.bucket(BUCKET).tagging(t -> t.tagSet(team)));
+        fails(
+                400,
+                "InvalidTag",
+                () -> s3.putBucketTagging(r -> r.bucket(BUCKET).tagging(t -> t.tagSet(reserved))));
+
+        put("k", "text");
+        fails(
+                400,
+                "InvalidTag",
+                () ->
+                        s3.putObjectTagging(
+                                r -> r.bucket(BUCKET).key("k").tagging(t -> t.tagSet(reserved))));
+        fails(
+                400,
+                "InvalidTag",
+                () ->
+                        s3.putObject(
+                                r -> r.bucket(BUCKET).key("k").tagging("aws:old=1"),
+                                RequestBody.empty()));
     }
 }

@@ -1,10 +1,9 @@
 package io.gantry.control.services.s3;
 
-import io.gantry.common.wire.Api;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.TransferEndpoint;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.kernel.leader.Controller;
@@ -35,13 +34,8 @@ public final class S3Module implements ServiceModule {
     }
 
     @Override
-    public List<Api> apis() {
-        return List.of(new S3Operations(node, access).api());
-    }
-
-    @Override
-    public Permissions permissions() {
-        return new S3Operations(node, access).permissions();
+    public List<ServiceApi> services() {
+        return List.of(new S3Operations(node, access).service());
     }
 
     @Override

@@ -77,7 +77,8 @@ final class Attributes {
                 "MetadataTooLarge",
                 "Your metadata headers exceed the maximum allowed metadata size");
 
-        Map<String, String> tags = Tags.requested(request);
+        Map<String, String> tags =
+                TaggingApi.RULES.validate(TaggingApi.requested(request).entrySet());
         authorizeTags(call, request, tags);
         return new ObjectAttributes(members, lowerCase, tags);
     }
@@ -87,7 +88,7 @@ final class Attributes {
         if (!tags.isEmpty()) {
             call.require(
                     BucketCall.permission(
-                                    "PutObjectTagging",
+                                    "s3:PutObjectTagging",
                                     call.bucket().name(),
                                     Members.target(request, "Key"),
                                     null)

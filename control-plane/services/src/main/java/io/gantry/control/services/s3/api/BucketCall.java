@@ -78,7 +78,7 @@ record BucketCall(
     static Permission permission(
             String action, String bucket, String key, @Nullable String versionId) {
         return Permission.of(
-                "s3:" + (versionId == null ? action : action.replace("Object", "ObjectVersion")),
+                versionId == null ? action : action.replace("Object", "ObjectVersion"),
                 BucketAccess.arn(bucket, key));
     }
 
@@ -97,7 +97,7 @@ record BucketCall(
         if (version != null && version.data() != null) {
             return version;
         }
-        require(permission("ListBucket", bucket.name(), "", null).with("s3:prefix", key));
+        require(permission("s3:ListBucket", bucket.name(), "", null).with("s3:prefix", key));
         if (version != null) {
             Transfer.current().header("x-amz-delete-marker", "true");
             Transfer.current().header("x-amz-version-id", version.versionId());

@@ -1,5 +1,6 @@
 package io.gantry.control.services.s3.api;
 
+import io.gantry.control.aws.api.Operation;
 import io.gantry.control.services.s3.core.BucketRow;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -24,86 +25,70 @@ import software.amazon.awssdk.services.s3.model.Grant;
 import software.amazon.awssdk.services.s3.model.ObjectOwnership;
 import software.amazon.awssdk.services.s3.model.Payer;
 import software.amazon.awssdk.services.s3.model.PutBucketAclRequest;
-import software.amazon.awssdk.services.s3.model.PutBucketAclResponse;
 import software.amazon.awssdk.services.s3.model.Type;
 
 /** The subresources that cannot be configured here. They read as those of a new bucket in AWS. */
 final class BucketDefaults {
     private BucketDefaults() {}
 
-    static void serve(S3Operations s3) {
-        absent(s3, GetBucketCorsRequest.class, "GetBucketCORS", "NoSuchCORSConfiguration", "CORS");
+    static void declare(S3Operations s3) {
+        absent(s3, GetBucketCorsRequest.class, "NoSuchCORSConfiguration", "CORS")
+                .action("s3:GetBucketCORS");
+        absent(s3, GetBucketWebsiteRequest.class, "NoSuchWebsiteConfiguration", "website");
         absent(
-                s3,
-                GetBucketWebsiteRequest.class,
-                "GetBucketWebsite",
-                "NoSuchWebsiteConfiguration",
-                "website");
+                        s3,
+                        GetBucketReplicationRequest.class,
+                        "ReplicationConfigurationNotFoundError",
+                        "replication")
+                .action("s3:GetReplicationConfiguration");
         absent(
-                s3,
-                GetBucketReplicationRequest.class,
-                "GetReplicationConfiguration",
-                "ReplicationConfigurationNotFoundError",
-                "replication");
-        absent(
-                s3,
-                GetObjectLockConfigurationRequest.class,
-                "GetBucketObjectLockConfiguration",
-                "ObjectLockConfigurationNotFoundError",
-                "Object Lock");
-        s3.on(
+                        s3,
+                        GetObjectLockConfigurationRequest.class,
+                        "ObjectLockConfigurationNotFoundError",
+                        "Object Lock")
+                .action("s3:GetBucketObjectLockConfiguration");
+        s3.read(
                 GetBucketLoggingRequest.class,
-                "GetBucketLogging",
                 (_, _) -> GetBucketLoggingResponse.builder().build());
-        s3.on(
-                GetBucketAccelerateConfigurationRequest.class,
-                "GetAccelerateConfiguration",
-                (_, _) -> GetBucketAccelerateConfigurationResponse.builder().build());
-        s3.on(
-                GetBucketNotificationConfigurationRequest.class,
-                "GetBucketNotification",
-                (_, _) -> GetBucketNotificationConfigurationResponse.builder().build());
-        s3.on(
+        s3.read(
+                        GetBucketAccelerateConfigurationRequest.class,
+                        (_, _) -> GetBucketAccelerateConfigurationResponse.builder().build())
+                .action("s3:GetAccelerateConfiguration");
+        s3.read(
+                        GetBucketNotificationConfigurationRequest.class,
+                        (_, _) -> GetBucketNotificationConfigurationResponse.builder().build())
+                .action("s3:GetBucketNotification");
+        s3.read(
                 GetBucketRequestPaymentRequest.class,
-                "GetBucketRequestPayment",
                 (_, _) ->
                         GetBucketRequestPaymentResponse.builder()
                                 .payer(Payer.BUCKET_OWNER)
                                 .build());
-        s3.on(
-                GetBucketAclRequest.class,
-                "GetBucketAcl",
-                (call, _) ->
-                        GetBucketAclResponse.builder()
-                                .owner(call.owner())
-                                .grants(ownerGrant(call))
-                                .build());
-        s3.on(
-                GetObjectAclRequest.class,
-                "GetObjectAcl",
-                (call, request) -> {
-                    var _ = call.object(request.key(), request.versionId());
-                    return GetObjectAclResponse.builder()
-                            .owner(call.owner())
-                            .grants(ownerGrant(call))
-                            .build();
-                });
-        s3.on(
-                PutBucketAclRequest.class,
-                "PutBucketAcl",
-                (call, request) -> {
-                    validateAcl(
-                            call.bucket(),
-                            Objects.requireNonNullElse(request.aclAsString(), "with grants"));
-                    return PutBucketAclResponse.builder().build();
-                });
+        s3.read(GetBucketAclRequest.class, BucketDefaults::getAcl);
+        s3.read(GetObjectAclRequest.class, BucketDefaults::getObjectAcl);
+        s3.writeVoid(
+                        PutBucketAclRequest.class,
+                        (call, request) ->
+                                validateAcl(
+                                        call.bucket(),
+                                        Objects.requireNonNullElse(
+                                                request.aclAsString(), "with grants")))
+                .withoutEffect("AccessControlPolicy");
     }
 
-    private static <Q extends SdkPojo> void absent(
-            S3Operations s3, Class<Q> type, String action, String code, String what) {
-        s3.on(
+    private static SdkPojo getAcl(BucketCall call, GetBucketAclRequest request) {
+        return GetBucketAclResponse.builder().owner(call.owner()).grants(ownerGrant(call)).build();
+    }
+
+    private static SdkPojo getObjectAcl(BucketCall call, GetObjectAclRequest request) {
+        var _ = call.object(request.key(), request.versionId());
+        return GetObjectAclResponse.builder().owner(call.owner()).grants(ownerGrant(call)).build();
+    }
+
+    private static Operation<?> absent(
+            S3Operations s3, Class<? extends SdkPojo> type, String code, String what) {
+        return s3.read(
                 type,
-                action,
                 (_, _) -> {
                     throw BucketSettings.missing(code, what + " configuration");
                 });

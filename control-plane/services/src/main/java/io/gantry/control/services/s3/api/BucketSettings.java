@@ -7,14 +7,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.s3.model.DeleteBucketEncryptionRequest;
-import software.amazon.awssdk.services.s3.model.DeleteBucketEncryptionResponse;
 import software.amazon.awssdk.services.s3.model.DeleteBucketOwnershipControlsRequest;
-import software.amazon.awssdk.services.s3.model.DeleteBucketOwnershipControlsResponse;
 import software.amazon.awssdk.services.s3.model.DeleteBucketPolicyRequest;
-import software.amazon.awssdk.services.s3.model.DeleteBucketPolicyResponse;
 import software.amazon.awssdk.services.s3.model.DeletePublicAccessBlockRequest;
-import software.amazon.awssdk.services.s3.model.DeletePublicAccessBlockResponse;
 import software.amazon.awssdk.services.s3.model.GetBucketEncryptionRequest;
 import software.amazon.awssdk.services.s3.model.GetBucketEncryptionResponse;
 import software.amazon.awssdk.services.s3.model.GetBucketOwnershipControlsRequest;
@@ -30,15 +27,10 @@ import software.amazon.awssdk.services.s3.model.GetPublicAccessBlockResponse;
 import software.amazon.awssdk.services.s3.model.MFADelete;
 import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
 import software.amazon.awssdk.services.s3.model.PutBucketEncryptionRequest;
-import software.amazon.awssdk.services.s3.model.PutBucketEncryptionResponse;
 import software.amazon.awssdk.services.s3.model.PutBucketOwnershipControlsRequest;
-import software.amazon.awssdk.services.s3.model.PutBucketOwnershipControlsResponse;
 import software.amazon.awssdk.services.s3.model.PutBucketPolicyRequest;
-import software.amazon.awssdk.services.s3.model.PutBucketPolicyResponse;
 import software.amazon.awssdk.services.s3.model.PutBucketVersioningRequest;
-import software.amazon.awssdk.services.s3.model.PutBucketVersioningResponse;
 import software.amazon.awssdk.services.s3.model.PutPublicAccessBlockRequest;
-import software.amazon.awssdk.services.s3.model.PutPublicAccessBlockResponse;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryptionByDefault;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryptionConfiguration;
@@ -59,202 +51,169 @@ final class BucketSettings {
 
     private BucketSettings() {}
 
-    static void serve(S3Operations s3) {
-        servePolicy(s3);
-        servePublicAccess(s3);
-        serveOwnership(s3);
-        serveEncryption(s3);
-        s3.on(
-                GetBucketVersioningRequest.class,
-                "GetBucketVersioning",
-                (call, _) ->
-                        GetBucketVersioningResponse.builder()
-                                .status(call.bucket().settings().get(BucketRow.VERSIONING))
-                                .build());
-        s3.on(
-                PutBucketVersioningRequest.class,
-                "PutBucketVersioning",
-                (call, request) -> {
-                    VersioningConfiguration versioning = request.versioningConfiguration();
-                    Errors.requireSupported(
-                            versioning.mfaDelete() != MFADelete.ENABLED, "MFA delete");
-                    Errors.require(
-                            versioning.status() != null,
-                            "IllegalVersioningConfigurationException",
-                            "The Versioning element must be specified");
-                    call.configure(BucketRow.VERSIONING, versioning.statusAsString());
-                    return PutBucketVersioningResponse.builder().build();
-                });
+    static void declare(S3Operations s3) {
+        s3.read(
+                GetBucketPolicyRequest.class,
+                (call, _) -> GetBucketPolicyResponse.builder().policy(policy(call)).build());
+        s3.read(GetBucketPolicyStatusRequest.class, BucketSettings::getPolicyStatus);
+        s3.writeVoid(PutBucketPolicyRequest.class, BucketSettings::putPolicy)
+                .withoutEffect("ConfirmRemoveSelfBucketAccess");
+        s3.writeVoid(
+                DeleteBucketPolicyRequest.class, (call, _) -> call.configure(Setting.POLICY, null));
+
+        s3.read(GetPublicAccessBlockRequest.class, BucketSettings::getPublicAccessBlock)
+                .action("s3:GetBucketPublicAccessBlock");
+        s3.writeVoid(PutPublicAccessBlockRequest.class, BucketSettings::putPublicAccessBlock)
+                .action("s3:PutBucketPublicAccessBlock");
+        s3.writeVoid(
+                        DeletePublicAccessBlockRequest.class,
+                        (call, _) -> Setting.PUBLIC_ACCESS.put(call, null))
+                .action("s3:PutBucketPublicAccessBlock");
+
+        s3.read(GetBucketOwnershipControlsRequest.class, BucketSettings::getOwnershipControls);
+        s3.writeVoid(PutBucketOwnershipControlsRequest.class, BucketSettings::putOwnershipControls);
+        s3.writeVoid(
+                        DeleteBucketOwnershipControlsRequest.class,
+                        (call, _) -> Setting.OWNERSHIP.put(call, null))
+                .action("s3:PutBucketOwnershipControls");
+
+        s3.read(GetBucketEncryptionRequest.class, BucketSettings::getEncryption)
+                .action("s3:GetEncryptionConfiguration");
+        s3.writeVoid(PutBucketEncryptionRequest.class, BucketSettings::putEncryption)
+                .action("s3:PutEncryptionConfiguration")
+                .restricts(
+                        "ServerSideEncryptionConfiguration",
+                        "AES256, or aws:kms with alias/aws/s3");
+        s3.writeVoid(
+                        DeleteBucketEncryptionRequest.class,
+                        (call, _) -> Setting.ENCRYPTION.put(call, null))
+                .action("s3:PutEncryptionConfiguration");
+
+        s3.read(GetBucketVersioningRequest.class, BucketSettings::getVersioning);
+        s3.writeVoid(PutBucketVersioningRequest.class, BucketSettings::putVersioning)
+                .restricts("VersioningConfiguration.MFADelete", "Disabled");
     }
 
-    private static void servePolicy(S3Operations s3) {
-        s3.on(
-                GetBucketPolicyRequest.class,
-                "GetBucketPolicy",
-                (call, _) -> GetBucketPolicyResponse.builder().policy(policy(call)).build());
-        s3.on(
-                GetBucketPolicyStatusRequest.class,
-                "GetBucketPolicyStatus",
-                (call, _) ->
-                        GetBucketPolicyStatusResponse.builder()
-                                .policyStatus(
-                                        status ->
-                                                status.isPublic(
-                                                        BucketPolicy.parse(
-                                                                        call.bucket().name(),
-                                                                        policy(call))
-                                                                .isPublic()))
-                                .build());
-        s3.on(
-                PutBucketPolicyRequest.class,
-                "PutBucketPolicy",
-                (call, request) -> {
-                    if (BucketPolicy.parse(request.bucket(), request.policy()).isPublic()
-                            && Setting.PUBLIC_ACCESS
-                                    .of(call.bucket())
-                                    .map(PublicAccessBlockConfiguration::blockPublicPolicy)
-                                    .orElse(false)) {
-                        throw BucketAccess.denied(
-                                "Public policies are blocked by the BlockPublicPolicy block public access setting.");
-                    }
-                    call.configure(Setting.POLICY, request.policy().replaceFirst("^\uFEFF", ""));
-                    return PutBucketPolicyResponse.builder().build();
-                });
-        s3.on(
-                DeleteBucketPolicyRequest.class,
-                "DeleteBucketPolicy",
-                (call, _) -> {
-                    call.configure(Setting.POLICY, null);
-                    return DeleteBucketPolicyResponse.builder().build();
-                });
+    private static SdkPojo getVersioning(BucketCall call, GetBucketVersioningRequest request) {
+        return GetBucketVersioningResponse.builder()
+                .status(call.bucket().settings().get(BucketRow.VERSIONING))
+                .build();
+    }
+
+    private static void putVersioning(BucketCall call, PutBucketVersioningRequest request) {
+        VersioningConfiguration versioning = request.versioningConfiguration();
+        Errors.requireSupported(versioning.mfaDelete() != MFADelete.ENABLED, "MFA delete");
+        Errors.require(
+                versioning.status() != null,
+                "IllegalVersioningConfigurationException",
+                "The Versioning element must be specified");
+        call.configure(BucketRow.VERSIONING, versioning.statusAsString());
+    }
+
+    private static SdkPojo getPolicyStatus(BucketCall call, GetBucketPolicyStatusRequest request) {
+        return GetBucketPolicyStatusResponse.builder()
+                .policyStatus(
+                        status ->
+                                status.isPublic(
+                                        BucketPolicy.parse(call.bucket().name(), policy(call))
+                                                .isPublic()))
+                .build();
+    }
+
+    private static void putPolicy(BucketCall call, PutBucketPolicyRequest request) {
+        if (BucketPolicy.parse(request.bucket(), request.policy()).isPublic()
+                && Setting.PUBLIC_ACCESS
+                        .of(call.bucket())
+                        .map(PublicAccessBlockConfiguration::blockPublicPolicy)
+                        .orElse(false)) {
+            throw BucketAccess.denied(
+                    "Public policies are blocked by the BlockPublicPolicy block public access setting.");
+        }
+        call.configure(Setting.POLICY, request.policy().replaceFirst("^\uFEFF", ""));
+    }
+
+    private static SdkPojo getPublicAccessBlock(
+            BucketCall call, GetPublicAccessBlockRequest request) {
+        return GetPublicAccessBlockResponse.builder()
+                .publicAccessBlockConfiguration(
+                        Setting.PUBLIC_ACCESS
+                                .of(call.bucket())
+                                .orElseThrow(
+                                        () ->
+                                                missing(
+                                                        "NoSuchPublicAccessBlockConfiguration",
+                                                        "public access block configuration")))
+                .build();
+    }
+
+    private static void putPublicAccessBlock(BucketCall call, PutPublicAccessBlockRequest request) {
+        PublicAccessBlockConfiguration given = request.publicAccessBlockConfiguration();
+        Setting.PUBLIC_ACCESS.put(
+                call,
+                PublicAccessBlockConfiguration.builder()
+                        .blockPublicAcls(Boolean.TRUE.equals(given.blockPublicAcls()))
+                        .ignorePublicAcls(Boolean.TRUE.equals(given.ignorePublicAcls()))
+                        .blockPublicPolicy(Boolean.TRUE.equals(given.blockPublicPolicy()))
+                        .restrictPublicBuckets(Boolean.TRUE.equals(given.restrictPublicBuckets()))
+                        .build());
+    }
+
+    private static SdkPojo getOwnershipControls(
+            BucketCall call, GetBucketOwnershipControlsRequest request) {
+        return GetBucketOwnershipControlsResponse.builder()
+                .ownershipControls(
+                        Setting.OWNERSHIP
+                                .of(call.bucket())
+                                .orElseThrow(
+                                        () ->
+                                                missing(
+                                                        "OwnershipControlsNotFoundError",
+                                                        "ownership configuration")))
+                .build();
+    }
+
+    private static void putOwnershipControls(
+            BucketCall call, PutBucketOwnershipControlsRequest request) {
+        Errors.require(
+                request.ownershipControls().rules().size() == 1,
+                "MalformedXML",
+                "Ownership controls need exactly one rule.");
+        Setting.OWNERSHIP.put(call, request.ownershipControls());
+    }
+
+    private static SdkPojo getEncryption(BucketCall call, GetBucketEncryptionRequest request) {
+        return GetBucketEncryptionResponse.builder()
+                .serverSideEncryptionConfiguration(encryption(call.bucket()))
+                .build();
+    }
+
+    private static void putEncryption(BucketCall call, PutBucketEncryptionRequest request) {
+        List<ServerSideEncryptionRule> rules = request.serverSideEncryptionConfiguration().rules();
+        Errors.require(
+                rules.size() == 1,
+                "MalformedXML",
+                "The encryption configuration needs exactly one rule.");
+        ServerSideEncryptionRule rule = rules.getFirst();
+        ServerSideEncryptionByDefault byDefault =
+                Objects.requireNonNullElse(
+                        rule.applyServerSideEncryptionByDefault(),
+                        defaultEncryption(call.bucket()));
+        validateEncryption(byDefault.sseAlgorithmAsString(), byDefault.kmsMasterKeyID());
+        Setting.ENCRYPTION.put(
+                call,
+                ServerSideEncryptionConfiguration.builder()
+                        .rules(
+                                rule.toBuilder()
+                                        .applyServerSideEncryptionByDefault(byDefault)
+                                        .bucketKeyEnabled(
+                                                Boolean.TRUE.equals(rule.bucketKeyEnabled()))
+                                        .build())
+                        .build());
     }
 
     private static String policy(BucketCall call) {
         return Optional.ofNullable(call.bucket().settings().get(Setting.POLICY))
                 .orElseThrow(() -> missing("NoSuchBucketPolicy", "bucket policy"));
-    }
-
-    private static void servePublicAccess(S3Operations s3) {
-        s3.on(
-                GetPublicAccessBlockRequest.class,
-                "GetBucketPublicAccessBlock",
-                (call, _) ->
-                        GetPublicAccessBlockResponse.builder()
-                                .publicAccessBlockConfiguration(
-                                        Setting.PUBLIC_ACCESS
-                                                .of(call.bucket())
-                                                .orElseThrow(
-                                                        () ->
-                                                                missing(
-                                                                        "NoSuchPublicAccessBlockConfiguration",
-                                                                        "public access block configuration")))
-                                .build());
-        s3.on(
-                PutPublicAccessBlockRequest.class,
-                "PutBucketPublicAccessBlock",
-                (call, request) -> {
-                    PublicAccessBlockConfiguration given = request.publicAccessBlockConfiguration();
-                    Setting.PUBLIC_ACCESS.put(
-                            call,
-                            PublicAccessBlockConfiguration.builder()
-                                    .blockPublicAcls(Boolean.TRUE.equals(given.blockPublicAcls()))
-                                    .ignorePublicAcls(Boolean.TRUE.equals(given.ignorePublicAcls()))
-                                    .blockPublicPolicy(
-                                            Boolean.TRUE.equals(given.blockPublicPolicy()))
-                                    .restrictPublicBuckets(
-                                            Boolean.TRUE.equals(given.restrictPublicBuckets()))
-                                    .build());
-                    return PutPublicAccessBlockResponse.builder().build();
-                });
-        s3.on(
-                DeletePublicAccessBlockRequest.class,
-                "PutBucketPublicAccessBlock",
-                (call, _) -> {
-                    Setting.PUBLIC_ACCESS.put(call, null);
-                    return DeletePublicAccessBlockResponse.builder().build();
-                });
-    }
-
-    private static void serveOwnership(S3Operations s3) {
-        s3.on(
-                GetBucketOwnershipControlsRequest.class,
-                "GetBucketOwnershipControls",
-                (call, _) ->
-                        GetBucketOwnershipControlsResponse.builder()
-                                .ownershipControls(
-                                        Setting.OWNERSHIP
-                                                .of(call.bucket())
-                                                .orElseThrow(
-                                                        () ->
-                                                                missing(
-                                                                        "OwnershipControlsNotFoundError",
-                                                                        "ownership configuration")))
-                                .build());
-        s3.on(
-                PutBucketOwnershipControlsRequest.class,
-                "PutBucketOwnershipControls",
-                (call, request) -> {
-                    Errors.require(
-                            request.ownershipControls().rules().size() == 1,
-                            "MalformedXML",
-                            "Ownership controls need exactly one rule.");
-                    Setting.OWNERSHIP.put(call, request.ownershipControls());
-                    return PutBucketOwnershipControlsResponse.builder().build();
-                });
-        s3.on(
-                DeleteBucketOwnershipControlsRequest.class,
-                "PutBucketOwnershipControls",
-                (call, _) -> {
-                    Setting.OWNERSHIP.put(call, null);
-                    return DeleteBucketOwnershipControlsResponse.builder().build();
-                });
-    }
-
-    private static void serveEncryption(S3Operations s3) {
-        s3.on(
-                GetBucketEncryptionRequest.class,
-                "GetEncryptionConfiguration",
-                (call, _) ->
-                        GetBucketEncryptionResponse.builder()
-                                .serverSideEncryptionConfiguration(encryption(call.bucket()))
-                                .build());
-        s3.on(
-                PutBucketEncryptionRequest.class,
-                "PutEncryptionConfiguration",
-                (call, request) -> {
-                    List<ServerSideEncryptionRule> rules =
-                            request.serverSideEncryptionConfiguration().rules();
-                    Errors.require(
-                            rules.size() == 1,
-                            "MalformedXML",
-                            "The encryption configuration needs exactly one rule.");
-                    ServerSideEncryptionRule rule = rules.getFirst();
-                    ServerSideEncryptionByDefault byDefault =
-                            Objects.requireNonNullElse(
-                                    rule.applyServerSideEncryptionByDefault(),
-                                    defaultEncryption(call.bucket()));
-                    validateEncryption(
-                            byDefault.sseAlgorithmAsString(), byDefault.kmsMasterKeyID());
-                    Setting.ENCRYPTION.put(
-                            call,
-                            ServerSideEncryptionConfiguration.builder()
-                                    .rules(
-                                            rule.toBuilder()
-                                                    .applyServerSideEncryptionByDefault(byDefault)
-                                                    .bucketKeyEnabled(
-                                                            Boolean.TRUE.equals(
-                                                                    rule.bucketKeyEnabled()))
-                                                    .build())
-                                    .build());
-                    return PutBucketEncryptionResponse.builder().build();
-                });
-        s3.on(
-                DeleteBucketEncryptionRequest.class,
-                "PutEncryptionConfiguration",
-                (call, _) -> {
-                    Setting.ENCRYPTION.put(call, null);
-                    return DeleteBucketEncryptionResponse.builder().build();
-                });
     }
 
     private static ServerSideEncryptionConfiguration encryption(BucketRow bucket) {

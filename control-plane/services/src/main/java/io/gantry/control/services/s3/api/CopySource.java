@@ -34,7 +34,7 @@ record CopySource(BucketCall call, ObjectRow version, @Nullable String requested
                     "InvalidArgument",
                     "Copy Source must mention the source bucket and key: sourcebucket/sourcekey");
         }
-        Permission needed = BucketCall.permission("GetObject", bucket, key, versionId);
+        Permission needed = BucketCall.permission("s3:GetObject", bucket, key, versionId);
         BucketCall call =
                 BucketCall.open(
                         destination.node(),
@@ -62,7 +62,7 @@ record CopySource(BucketCall call, ObjectRow version, @Nullable String requested
         if (!tags.isEmpty()) {
             call.require(
                     BucketCall.permission(
-                            "GetObjectTagging",
+                            "s3:GetObjectTagging",
                             call.bucket().name(),
                             version.key(),
                             requestedVersionId),

@@ -51,8 +51,12 @@ final class Errors {
 
     static void requireSupported(boolean condition, String what) {
         if (!condition) {
-            throw AwsErrors.of(
-                    501, "NotImplemented", what + " is not supported by this version of Gantry.");
+            throw unsupported(what);
         }
+    }
+
+    static AwsServiceException unsupported(String what) {
+        return AwsErrors.of(
+                501, "NotImplemented", what + " is not supported by this version of Gantry.");
     }
 }

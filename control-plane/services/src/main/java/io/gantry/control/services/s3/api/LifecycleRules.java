@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.s3.model.DeleteBucketLifecycleRequest;
-import software.amazon.awssdk.services.s3.model.DeleteBucketLifecycleResponse;
 import software.amazon.awssdk.services.s3.model.GetBucketLifecycleConfigurationRequest;
 import software.amazon.awssdk.services.s3.model.GetBucketLifecycleConfigurationResponse;
 import software.amazon.awssdk.services.s3.model.LifecycleExpiration;
@@ -23,29 +23,29 @@ final class LifecycleRules {
 
     private LifecycleRules() {}
 
-    static void serve(S3Operations s3) {
-        s3.on(
-                GetBucketLifecycleConfigurationRequest.class,
-                "GetLifecycleConfiguration",
-                (call, _) ->
-                        Setting.LIFECYCLE
-                                .of(call.bucket())
-                                .orElseThrow(
-                                        () ->
-                                                BucketSettings.missing(
-                                                        "NoSuchLifecycleConfiguration",
-                                                        "lifecycle configuration")));
-        s3.on(
-                PutBucketLifecycleConfigurationRequest.class,
-                "PutLifecycleConfiguration",
-                LifecycleRules::put);
-        s3.on(
-                DeleteBucketLifecycleRequest.class,
-                "PutLifecycleConfiguration",
-                (call, _) -> {
-                    Setting.LIFECYCLE.put(call, null);
-                    return DeleteBucketLifecycleResponse.builder().build();
-                });
+    static void declare(S3Operations s3) {
+        s3.read(GetBucketLifecycleConfigurationRequest.class, LifecycleRules::getLifecycle)
+                .action("s3:GetLifecycleConfiguration");
+        s3.write(PutBucketLifecycleConfigurationRequest.class, LifecycleRules::put)
+                .action("s3:PutLifecycleConfiguration")
+                .withoutEffect(
+                        "TransitionDefaultMinimumObjectSize",
+                        "LifecycleConfiguration.Rules.Transitions",
+                        "LifecycleConfiguration.Rules.NoncurrentVersionTransitions");
+        s3.writeVoid(
+                        DeleteBucketLifecycleRequest.class,
+                        (call, _) -> Setting.LIFECYCLE.put(call, null))
+                .action("s3:PutLifecycleConfiguration");
+    }
+
+    private static SdkPojo getLifecycle(
+            BucketCall call, GetBucketLifecycleConfigurationRequest request) {
+        return Setting.LIFECYCLE
+                .of(call.bucket())
+                .orElseThrow(
+                        () ->
+                                BucketSettings.missing(
+                                        "NoSuchLifecycleConfiguration", "lifecycle configuration"));
     }
 
     private static PutBucketLifecycleConfigurationResponse put(

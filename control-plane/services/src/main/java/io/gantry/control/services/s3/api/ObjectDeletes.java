@@ -8,6 +8,7 @@ import io.gantry.control.services.s3.core.ObjectRow;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
@@ -22,29 +23,30 @@ final class ObjectDeletes {
 
     private ObjectDeletes() {}
 
-    static void serve(S3Operations s3) {
-        s3.on(
-                DeleteObjectRequest.class,
-                "DeleteObject",
-                (call, request) -> {
-                    DeletedObject deleted =
-                            delete(
-                                            call,
-                                            List.of(
-                                                    deletion(
-                                                            request.key(),
-                                                            request.versionId(),
-                                                            request.ifMatch())))
-                                    .getFirst();
-                    return DeleteObjectResponse.builder()
-                            .deleteMarker(deleted.deleteMarker())
-                            .versionId(
-                                    request.versionId() != null
-                                            ? request.versionId()
-                                            : deleted.deleteMarkerVersionId())
-                            .build();
-                });
-        s3.onEachObject(DeleteObjectsRequest.class, "DeleteObject", ObjectDeletes::deleteMany);
+    static void declare(S3Operations s3) {
+        s3.write(DeleteObjectRequest.class, ObjectDeletes::deleteObject);
+        s3.writeEachObject(DeleteObjectsRequest.class, ObjectDeletes::deleteMany)
+                .action("s3:DeleteObject")
+                .rejects("Delete.Objects.Size", "Delete.Objects.LastModifiedTime");
+    }
+
+    private static SdkPojo deleteObject(BucketCall call, DeleteObjectRequest request) {
+        DeletedObject deleted =
+                delete(
+                                call,
+                                List.of(
+                                        deletion(
+                                                request.key(),
+                                                request.versionId(),
+                                                request.ifMatch())))
+                        .getFirst();
+        return DeleteObjectResponse.builder()
+                .deleteMarker(deleted.deleteMarker())
+                .versionId(
+                        request.versionId() != null
+                                ? request.versionId()
+                                : deleted.deleteMarkerVersionId())
+                .build();
     }
 
     private static ObjectCommands.Deletion deletion(
@@ -63,9 +65,7 @@ final class ObjectDeletes {
         var errors = new ArrayList<S3Error>();
         for (ObjectIdentifier object : objects) {
             S3Operations.validateKey(object.key());
-            Errors.requireSupported(
-                    object.size() == null && object.lastModifiedTime() == null,
-                    "A deletion by size or time");
+
             ObjectCommands.Deletion deletion =
                     deletion(object.key(), object.versionId(), object.eTag());
             Reply.Rejected rejection = validate(call, deletion);
@@ -94,7 +94,7 @@ final class ObjectDeletes {
         try {
             call.require(
                     BucketCall.permission(
-                            "DeleteObject", bucket, deletion.key(), deletion.versionId()),
+                            "s3:DeleteObject", bucket, deletion.key(), deletion.versionId()),
                     deletion.key(),
                     deletion.versionId());
         } catch (WireException denied) {

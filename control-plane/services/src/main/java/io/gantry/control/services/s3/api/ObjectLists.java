@@ -46,23 +46,23 @@ final class ObjectLists {
         this.encoding = Members.text(request, "EncodingType");
     }
 
-    static void serve(S3Operations s3) {
-        s3.on(
-                ListObjectsRequest.class,
-                "ListBucket",
-                (call, request) -> new ObjectLists(call, request).objects(request));
-        s3.on(
-                ListObjectsV2Request.class,
-                "ListBucket",
-                (call, request) -> new ObjectLists(call, request).objectsV2(request));
-        s3.on(
-                ListObjectVersionsRequest.class,
-                "ListBucketVersions",
-                (call, request) -> new ObjectLists(call, request).versions(request));
-        s3.on(
-                ListMultipartUploadsRequest.class,
-                "ListBucketMultipartUploads",
-                (call, request) -> new ObjectLists(call, request).uploads(request));
+    static void declare(S3Operations s3) {
+        s3.read(
+                        ListObjectsRequest.class,
+                        (call, request) -> new ObjectLists(call, request).objects(request))
+                .action("s3:ListBucket");
+        s3.read(
+                        ListObjectsV2Request.class,
+                        (call, request) -> new ObjectLists(call, request).objectsV2(request))
+                .action("s3:ListBucket");
+        s3.read(
+                        ListObjectVersionsRequest.class,
+                        (call, request) -> new ObjectLists(call, request).versions(request))
+                .action("s3:ListBucketVersions");
+        s3.read(
+                        ListMultipartUploadsRequest.class,
+                        (call, request) -> new ObjectLists(call, request).uploads(request))
+                .action("s3:ListBucketMultipartUploads");
     }
 
     static int pageSize(@Nullable Integer requested) {
@@ -97,22 +97,30 @@ final class ObjectLists {
                 .keyCount(page.rows().size() + page.prefixes().size())
                 .startAfter(encode(v2.startAfter()))
                 .continuationToken(v2.continuationToken())
-                .nextContinuationToken(
-                        next == null
-                                ? null
-                                : Base64.getUrlEncoder()
-                                        .withoutPadding()
-                                        .encodeToString(next.getBytes(StandardCharsets.UTF_8)))
+                .nextContinuationToken(next == null ? null : tokenOf(next))
                 .contents(
                         contents(page, Boolean.TRUE.equals(v2.fetchOwner()) ? call.owner() : null))
                 .build();
     }
 
-    private static String keyOf(String token) {
+    /** Below level 3, a token may reach a node that knows no check value. */
+    private String tokenOf(String key) {
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes)
+                + (call.root().level() < 3
+                        ? ""
+                        : '.' + Integer.toHexString((bucket + key).hashCode()));
+    }
+
+    private String keyOf(String token) {
+        String incorrect = "The continuation token provided is incorrect";
         try {
-            return new String(Base64.getUrlDecoder().decode(token), StandardCharsets.UTF_8);
+            byte[] bytes = Base64.getUrlDecoder().decode(token.split("\\.", 2)[0]);
+            var key = new String(bytes, StandardCharsets.UTF_8);
+            Errors.requireArgument(tokenOf(key).equals(token), incorrect);
+            return key;
         } catch (IllegalArgumentException malformed) {
-            throw AwsErrors.of("InvalidArgument", "The continuation token provided is incorrect");
+            throw AwsErrors.of("InvalidArgument", incorrect);
         }
     }
 

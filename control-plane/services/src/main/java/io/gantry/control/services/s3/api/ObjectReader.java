@@ -27,7 +27,7 @@ public record ObjectReader(NodeContext node, Authorizer authorizer) {
             String key,
             @Nullable String versionId,
             int maxBytes) {
-        Permission needed = BucketCall.permission("GetObject", bucket, key, versionId);
+        Permission needed = BucketCall.permission("s3:GetObject", bucket, key, versionId);
         try {
             BucketCall call =
                     BucketCall.open(

@@ -21,15 +21,15 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 final class ObjectReads {
     private ObjectReads() {}
 
-    static void serve(S3Operations s3) {
-        s3.on(
+    static void declare(S3Operations s3) {
+        s3.read(
                 GetObjectRequest.class,
-                "GetObject",
                 (call, request) -> read(call, request, GetObjectResponse.builder()).build());
-        s3.on(
-                HeadObjectRequest.class,
-                "GetObject",
-                (call, request) -> read(call, request, HeadObjectResponse.builder()).build());
+        s3.read(
+                        HeadObjectRequest.class,
+                        (call, request) ->
+                                read(call, request, HeadObjectResponse.builder()).build())
+                .action("s3:GetObject");
     }
 
     private static <B extends SdkPojo> B read(BucketCall call, SdkRequest request, B response) {

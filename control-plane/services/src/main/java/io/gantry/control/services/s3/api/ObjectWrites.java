@@ -20,9 +20,14 @@ import software.amazon.awssdk.services.s3.model.TaggingDirective;
 final class ObjectWrites {
     private ObjectWrites() {}
 
-    static void serve(S3Operations s3) {
-        s3.on(PutObjectRequest.class, "PutObject", ObjectWrites::put);
-        s3.on(CopyObjectRequest.class, "PutObject", ObjectWrites::copy);
+    static void declare(S3Operations s3) {
+        s3.write(PutObjectRequest.class, ObjectWrites::put)
+                .restricts("IfNoneMatch", "*")
+                .rejects("ChecksumXXHASH64", "ChecksumXXHASH3", "ChecksumXXHASH128");
+        s3.write(CopyObjectRequest.class, ObjectWrites::copy)
+                .restricts("IfNoneMatch", "*")
+                .action("s3:PutObject")
+                .withoutEffect("AnnotationDirective");
     }
 
     private static PutObjectResponse put(BucketCall call, PutObjectRequest request) {

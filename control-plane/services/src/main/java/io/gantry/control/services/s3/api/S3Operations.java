@@ -1,34 +1,58 @@
 package io.gantry.control.services.s3.api;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Shape;
 import io.gantry.common.wire.Violation;
 import io.gantry.common.wire.Violations;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.SdkModels;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.State;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
 
-/** Registers S3's handlers. Each is authorized against its bucket's policy, and then validated. */
+/** Declares S3's operations. Each is authorized against its bucket's policy, and then validated. */
 public final class S3Operations {
     private static final int MAX_KEY_BYTES = 1024;
 
     /** Members that would promise what does not happen. */
     private static final Pattern UNSUPPORTED =
-            Pattern.compile(
-                    ".*SSECustomer.*|ObjectLock(?!EnabledForBucket).*|Grant.*|WriteOffsetBytes|MFA|IfMatch.+");
+            Pattern.compile(".*SSECustomer.*|ObjectLock.*|Grant.*|WriteOffsetBytes|MFA|IfMatch.+");
+
+    private static final Set<String> WITHOUT_EFFECT =
+            Set.of(
+                    "BucketKeyEnabled",
+                    "BypassGovernanceRetention",
+                    "OptionalObjectAttributes",
+                    "RequestPayer",
+                    "SSEKMSEncryptionContext",
+                    "StorageClass",
+                    "WebsiteRedirectLocation");
+    private static final Map<String, String> RESTRICTED =
+            Map.of(
+                    "ACL",
+                    "private and bucket-owner-full-control",
+                    "ChecksumAlgorithm",
+                    "CRC32, CRC32C, CRC64NVME, MD5, SHA1, SHA256 and SHA512",
+                    "ServerSideEncryption",
+                    "AES256 and aws:kms",
+                    "SSEKMSKeyId",
+                    "alias/aws/s3");
 
     private static final Map<String, String> CONDITION_KEYS =
             Map.of(
@@ -53,111 +77,129 @@ public final class S3Operations {
                     "IfNoneMatch",
                     "s3:if-none-match");
 
-    private final Operations operations;
+    private final ServiceApi service;
     private final BucketAccess access;
-    private final Permissions permissions = new Permissions();
+    private final Map<Class<?>, Operation<?>> declared = new HashMap<>();
 
     public S3Operations(NodeContext node, BucketAccess access) {
-        this.operations =
-                new Operations(node, Api.restXml("s3", "http://s3.amazonaws.com/doc/2006-03-01/"));
+        this.service =
+                ServiceApi.regional(
+                                node, Api.restXml("s3", "http://s3.amazonaws.com/doc/2006-03-01/"))
+                        .rejectsWith(Errors::unsupported);
         this.access = access;
-        Buckets.serve(this);
-        BucketSettings.serve(this);
-        BucketDefaults.serve(this);
-        LifecycleRules.serve(this);
-        Tags.serve(this);
-        ObjectReads.serve(this);
-        ObjectWrites.serve(this);
-        ObjectDeletes.serve(this);
-        ObjectLists.serve(this);
-        Uploads.serve(this);
+        Buckets.declare(this);
+        BucketSettings.declare(this);
+        BucketDefaults.declare(this);
+        LifecycleRules.declare(this);
+        TaggingApi.declare(this);
+        ObjectReads.declare(this);
+        ObjectWrites.declare(this);
+        ObjectDeletes.declare(this);
+        ObjectLists.declare(this);
+        Uploads.declare(this);
     }
 
-    public Api api() {
-        return operations.api();
+    public ServiceApi service() {
+        return service;
     }
 
-    public Permissions permissions() {
-        return permissions;
-    }
-
-    /** Serves an operation that needs no existing bucket. */
-    <Q extends SdkPojo> void withoutBucket(
-            Class<Q> type,
-            Function<Q, Permission> needed,
-            BiFunction<RequestContext, Q, SdkPojo> handler) {
-        declare(type);
-        operations.writes(
-                type,
+    /** Declares an operation that only the caller's policies decide. */
+    <Q extends SdkPojo> Operation<Q> withoutBucket(
+            Class<Q> type, Operation.Level level, BiFunction<RequestContext, Q, SdkPojo> handler) {
+        BiFunction<RequestContext, Q, SdkPojo> authorized =
                 (context, request) -> {
-                    access.require(
-                            context.caller(), currentState(context), null, needed.apply(request));
+                    Scope scope = context.scope();
+                    for (Permission needed : operationOf(request).permissionsOf(scope, request)) {
+                        access.require(context.caller(), scope.root(), null, needed);
+                    }
                     validate(request);
                     return handler.apply(context, request);
-                });
+                };
+        return declare(
+                level == Operation.Level.READ
+                        ? service.read(type, authorized)
+                        : service.write(type, authorized));
     }
 
-    /** Serves an operation on a bucket or an object that needs one action. */
-    <Q extends SdkPojo> void on(
-            Class<Q> type, String action, BiFunction<BucketCall, Q, SdkPojo> handler) {
-        serve(type, action, true, handler);
+    /** Declares a read that needs its action on the request's bucket or object. */
+    <Q extends SdkPojo> Operation<Q> read(
+            Class<Q> type, BiFunction<BucketCall, Q, SdkPojo> handler) {
+        return serve(type, true, handler);
     }
 
-    /** Serves an operation whose handler authorizes the action for each of its objects. */
-    <Q extends SdkPojo> void onEachObject(
-            Class<Q> type, String action, BiFunction<BucketCall, Q, SdkPojo> handler) {
-        serve(type, action, false, handler);
+    /** The same for a write. It commits in the bucket's account, and has no call token. */
+    <Q extends SdkPojo> Operation<Q> write(
+            Class<Q> type, BiFunction<BucketCall, Q, SdkPojo> handler) {
+        return serve(type, true, handler).level(Operation.Level.WRITE);
     }
 
-    private <Q extends SdkPojo> void serve(
-            Class<Q> type,
-            String action,
-            boolean authorize,
-            BiFunction<BucketCall, Q, SdkPojo> handler) {
-        declare(type);
-
-        operations.reads(
+    <Q extends SdkPojo> Operation<Q> writeVoid(Class<Q> type, BiConsumer<BucketCall, Q> handler) {
+        return write(
                 type,
-                (context, request) -> {
-                    String name = Members.target(request, "Bucket");
-                    String key = Members.target(request, "Key");
-                    String versionId = Members.text(request, "VersionId");
-                    Permission needed =
-                            BucketCall.permission(action, name, key, versionId)
-                                    .with(conditionKeys(request));
-                    BucketCall call =
-                            BucketCall.open(
-                                    context.node(),
-                                    context.caller(),
-                                    access,
-                                    currentState(context),
-                                    name,
-                                    needed);
-                    Transfer.current().header("x-amz-bucket-region", call.bucket().region());
-                    if (authorize) {
-                        call.require(needed, key, versionId);
-                    }
-                    call.requireOwner(Members.text(request, "ExpectedBucketOwner"));
-                    validate(request);
-                    boolean hasKey = Shape.Structure.of(type).members().containsKey("Key");
-                    Errors.requireArgument(!hasKey || !key.isEmpty(), "The key must not be empty.");
-                    validateKey(key);
-                    return handler.apply(call, request);
+                (call, request) -> {
+                    handler.accept(call, request);
+                    return SdkModels.response(type, Map.of());
                 });
     }
 
-    private void declare(Class<? extends SdkPojo> type) {
-        permissions.authorizedByHandler(type);
-        operations.api().unvalidated(type);
+    /** Declares a write whose handler authorizes the action for each of its objects. */
+    <Q extends SdkPojo> Operation<Q> writeEachObject(
+            Class<Q> type, BiFunction<BucketCall, Q, SdkPojo> handler) {
+        return serve(type, false, handler).level(Operation.Level.WRITE);
     }
 
-    private static State currentState(RequestContext context) {
-        var _ = context.state();
-        return context.node().replica().state();
+    private <Q extends SdkPojo> Operation<Q> serve(
+            Class<Q> type, boolean authorize, BiFunction<BucketCall, Q, SdkPojo> handler) {
+        return declare(
+                service.read(
+                        type,
+                        (context, request) ->
+                                handler.apply(open(context, request, authorize), request)));
+    }
+
+    private BucketCall open(RequestContext context, SdkPojo request, boolean authorize) {
+        String name = Members.target(request, "Bucket");
+        String key = Members.target(request, "Key");
+        String versionId = Members.text(request, "VersionId");
+        Permission needed =
+                BucketCall.permission(operationOf(request).action(), name, key, versionId)
+                        .with(conditionKeys(request));
+        State root = context.scope().root();
+        var call = BucketCall.open(context.node(), context.caller(), access, root, name, needed);
+        Transfer.current().header("x-amz-bucket-region", call.bucket().region());
+        if (authorize) {
+            call.require(needed, key, versionId);
+        }
+        call.requireOwner(Members.text(request, "ExpectedBucketOwner"));
+        validate(request);
+        boolean hasKey = Shape.Structure.of(request.getClass()).members().containsKey("Key");
+        Errors.requireArgument(!hasKey || !key.isEmpty(), "The key must not be empty.");
+        validateKey(key);
+        return call;
+    }
+
+    /** Adds the rules of the members that many operations share. */
+    private <Q extends SdkPojo> Operation<Q> declare(Operation<Q> operation) {
+        for (SdkField<?> field : Shape.Structure.of(operation.type()).newBuilder().sdkFields()) {
+            String member = field.memberName();
+            if (UNSUPPORTED.matcher(member).matches()) {
+                operation.rejects(member);
+            } else if (WITHOUT_EFFECT.contains(member)) {
+                operation.withoutEffect(member);
+            } else if (RESTRICTED.containsKey(member)) {
+                operation.restricts(member, RESTRICTED.get(member));
+            }
+        }
+        declared.put(operation.type(), operation);
+        return operation.authorizedByHandler().unvalidated();
+    }
+
+    private Operation<?> operationOf(SdkPojo request) {
+        return Check.present(declared.get(request.getClass()), request.getClass());
     }
 
     private static Map<String, List<String>> conditionKeys(SdkPojo request) {
-        Map<String, String> tags = Tags.requested(request);
+        Map<String, String> tags = TaggingApi.requested(request);
         Map<String, List<String>> keys = Permission.prefixed("s3:RequestObjectTag/", tags);
         if (!tags.isEmpty()) {
             keys.put("s3:RequestObjectTagKeys", List.copyOf(tags.keySet()));
@@ -177,12 +219,6 @@ public final class S3Operations {
     }
 
     private static void validate(SdkPojo request) {
-        for (SdkField<?> field : request.sdkFields()) {
-            Errors.requireSupported(
-                    field.getValueOrDefault(request) == null
-                            || !UNSUPPORTED.matcher(field.memberName()).matches(),
-                    field.memberName());
-        }
         // Callers in process name the source of a copy by SourceBucket and SourceKey.
         List<String> violations =
                 Violations.of(request).stream()

@@ -13,7 +13,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.s3.model.AbortMultipartUploadRequest;
-import software.amazon.awssdk.services.s3.model.AbortMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CopyPartResult;
@@ -34,55 +33,54 @@ final class Uploads {
 
     private Uploads() {}
 
-    static void serve(S3Operations s3) {
-        s3.on(CreateMultipartUploadRequest.class, "PutObject", Uploads::create);
-        s3.on(CompleteMultipartUploadRequest.class, "PutObject", UploadCompletion::complete);
-        s3.on(ListPartsRequest.class, "ListMultipartUploadParts", Uploads::listParts);
-        s3.on(
-                UploadPartRequest.class,
-                "PutObject",
-                (call, request) -> {
-                    ObjectData data =
-                            putPart(
-                                    call,
-                                    find(call, request),
-                                    request.partNumber(),
-                                    Transfer.current().payload());
-                    return Members.checksum(UploadPartResponse.builder(), data.checksum())
-                            .eTag(data.quotedEtag())
-                            .build();
-                });
-        s3.on(
-                UploadPartCopyRequest.class,
-                "PutObject",
-                (call, request) -> {
-                    CopySource source = CopySource.of(call, request);
-                    ObjectData data =
-                            call.copying(
-                                    () ->
-                                            putPart(
-                                                    call,
-                                                    find(call, request),
-                                                    request.partNumber(),
-                                                    source.payload(request.copySourceRange())));
-                    return UploadPartCopyResponse.builder()
-                            .copySourceVersionId(source.versionId())
-                            .copyPartResult(
-                                    Members.checksum(CopyPartResult.builder(), data.checksum())
-                                            .eTag(data.quotedEtag())
-                                            .lastModified(
-                                                    Instant.ofEpochMilli(
-                                                            call.node().clock().nowMillis()))
-                                            .build())
-                            .build();
-                });
-        s3.on(
+    static void declare(S3Operations s3) {
+        s3.write(CreateMultipartUploadRequest.class, Uploads::create).action("s3:PutObject");
+        s3.write(CompleteMultipartUploadRequest.class, UploadCompletion::complete)
+                .restricts("IfNoneMatch", "*")
+                .action("s3:PutObject")
+                .withoutEffect(
+                        "ChecksumType", "ChecksumXXHASH64", "ChecksumXXHASH3", "ChecksumXXHASH128");
+        s3.read(ListPartsRequest.class, Uploads::listParts).action("s3:ListMultipartUploadParts");
+        s3.write(UploadPartRequest.class, Uploads::uploadPart)
+                .action("s3:PutObject")
+                .rejects("ChecksumXXHASH64", "ChecksumXXHASH3", "ChecksumXXHASH128");
+        s3.write(UploadPartCopyRequest.class, Uploads::uploadPartCopy).action("s3:PutObject");
+        s3.writeVoid(
                 AbortMultipartUploadRequest.class,
-                "AbortMultipartUpload",
-                (call, request) -> {
-                    call.commit(new UploadCommands.Abort(find(call, request).position()));
-                    return AbortMultipartUploadResponse.builder().build();
-                });
+                (call, request) ->
+                        call.commit(new UploadCommands.Abort(find(call, request).position())));
+    }
+
+    private static SdkPojo uploadPart(BucketCall call, UploadPartRequest request) {
+        ObjectData data =
+                putPart(
+                        call,
+                        find(call, request),
+                        request.partNumber(),
+                        Transfer.current().payload());
+        return Members.checksum(UploadPartResponse.builder(), data.checksum())
+                .eTag(data.quotedEtag())
+                .build();
+    }
+
+    private static SdkPojo uploadPartCopy(BucketCall call, UploadPartCopyRequest request) {
+        CopySource source = CopySource.of(call, request);
+        ObjectData data =
+                call.copying(
+                        () ->
+                                putPart(
+                                        call,
+                                        find(call, request),
+                                        request.partNumber(),
+                                        source.payload(request.copySourceRange())));
+        return UploadPartCopyResponse.builder()
+                .copySourceVersionId(source.versionId())
+                .copyPartResult(
+                        Members.checksum(CopyPartResult.builder(), data.checksum())
+                                .eTag(data.quotedEtag())
+                                .lastModified(Instant.ofEpochMilli(call.node().clock().nowMillis()))
+                                .build())
+                .build();
     }
 
     static Upload find(BucketCall call, SdkPojo request) {
