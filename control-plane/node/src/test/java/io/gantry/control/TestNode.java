@@ -2,7 +2,6 @@ package io.gantry.control;
 
 import io.gantry.common.model.IdSource;
 import io.gantry.common.time.VirtualTime;
-import io.gantry.common.time.Waiting;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
@@ -48,6 +47,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -72,6 +74,9 @@ public final class TestNode {
     public final NodeLogic logic;
     public final Dispatcher dispatcher;
     private final List<TransferEndpoint> transfers;
+
+    /** Whether a request that has to wait first runs the node's due tasks, as its loops would. */
+    public boolean settlesBeforeWaiting;
 
     /** Fetches the keys of identity providers. */
     public DocumentFetcher documents = DocumentFetcher.OFFLINE;
@@ -131,7 +136,7 @@ public final class TestNode {
                         new IdSource(time, random),
                         random,
                         new NodeContext.Loops(time, time, time),
-                        Waiting.BLOCKING,
+                        this::await,
                         storage,
                         Keyring.inMemory());
         var identity =
@@ -338,5 +343,13 @@ public final class TestNode {
             copy.restore("snapshot", channel);
         }
         return copy.state();
+    }
+
+    private <T> T await(CompletableFuture<T> future, long limit, TimeUnit unit)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        if (settlesBeforeWaiting && !future.isDone()) {
+            time.settle();
+        }
+        return future.get(limit, unit);
     }
 }

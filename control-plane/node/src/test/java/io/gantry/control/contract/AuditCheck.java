@@ -51,7 +51,7 @@ final class AuditCheck {
                                                                         .asString())
                                                 .toList())
                                 .isEqualTo(
-                                        trial.example.write
+                                        trial.example.write && !trial.example.report
                                                 ? List.of(trial.example.operation)
                                                 : List.of()));
         trial.verify(

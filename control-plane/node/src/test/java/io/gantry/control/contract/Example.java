@@ -17,12 +17,14 @@ public final class Example {
     String tagAction;
     List<Supplier<String>> arns;
     boolean needsPermission = true;
+    boolean report;
     ResourceContract<?> owner;
     ResourceContract<?> target;
     ResourceContract<?> creates;
     ResourceContract<?> lists;
     String notFound;
     String failure;
+    int failureStatus;
     int pageSize = 1;
     Map.Entry<String, Object> otherFilter;
 
@@ -122,6 +124,12 @@ public final class Example {
 
     /** States that the regular reply is an error with status 404: a setting cannot exist here. */
     public Example failsWith(String code) {
+        return failsWith(404, code);
+    }
+
+    /** The same with another status. */
+    public Example failsWith(int status, String code) {
+        failureStatus = status;
         failure = code;
         return this;
     }
@@ -145,6 +153,14 @@ public final class Example {
      */
     public Example sensitive(String path) {
         sensitiveMembers.add(path);
+        return this;
+    }
+
+    /**
+     * States that the call is a report of an agent, whose success the audit log leaves to events.
+     */
+    public Example report() {
+        report = true;
         return this;
     }
 }

@@ -115,7 +115,7 @@ final class Trial {
     Answer send(Sandbox.Sender sender, Call variant) {
         Answer answer = sandbox.send(sender, variant);
         dirty |= (example.write && answer.succeeded()) || !answer.diff().changedTables().isEmpty();
-        if (answer.status() == 404 && answer.code().equals(example.failure)) {
+        if (answer.status() == example.failureStatus && answer.code().equals(example.failure)) {
             // The checks treat the regular reply as an empty response.
             var empty = (SdkResponse) SdkModels.response(variant.request().getClass(), Map.of());
             return new Answer(200, Answer.OK, empty, answer.text(), answer.diff());
