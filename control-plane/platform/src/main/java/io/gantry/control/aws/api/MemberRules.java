@@ -1,8 +1,12 @@
 package io.gantry.control.aws.api;
 
 import io.gantry.control.aws.RequestMembers;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
@@ -17,12 +21,28 @@ public final class MemberRules {
     public static final String ONLY = "only ";
 
     private final Map<String, String> rules = new LinkedHashMap<>();
+    private final Map<String, String> reasons = new HashMap<>();
+    private final Set<String> rejectedByHandler = new HashSet<>();
     private String ofOthers = ACTED_ON;
 
     MemberRules() {}
 
     void add(String rule, String... paths) {
         Stream.of(paths).forEach(path -> rules.put(path, rule));
+    }
+
+    void addRejectedByHandler(String... paths) {
+        add(REJECTED, paths);
+        Collections.addAll(rejectedByHandler, paths);
+    }
+
+    void addReason(String reason, String... paths) {
+        Stream.of(paths).forEach(path -> reasons.put(path, reason));
+    }
+
+    /** Why a member is without effect; empty if no reason is declared. */
+    public String reasonOf(String path) {
+        return reasons.getOrDefault(path, "");
     }
 
     void acceptOnly(String... names) {
@@ -43,6 +63,7 @@ public final class MemberRules {
                 .forEach(
                         (path, rule) -> {
                             if (rule.equals(REJECTED)
+                                    && !rejectedByHandler.contains(path)
                                     && !RequestMembers.values(request, path).stream()
                                             .allMatch(RequestMembers::isEmpty)) {
                                 throw unsupported.apply(path);

@@ -188,6 +188,12 @@ public final class Operation<Q extends SdkPojo> {
         return this;
     }
 
+    /** Lists members that the handler rejects, with an error of its own. */
+    public Operation<Q> rejectsInHandler(String... paths) {
+        members.addRejectedByHandler(paths);
+        return this;
+    }
+
     /** Rejects all other top-level members that have no rule. */
     public Operation<Q> acceptsOnly(String... names) {
         members.acceptOnly(names);
@@ -198,6 +204,12 @@ public final class Operation<Q extends SdkPojo> {
     public Operation<Q> withoutEffect(String... paths) {
         members.add(MemberRules.WITHOUT_EFFECT, paths);
         return this;
+    }
+
+    /** The same with a reason for the manual and {@code gantry check}. */
+    public Operation<Q> withoutEffectBecause(String reason, String... paths) {
+        members.addReason(reason, paths);
+        return withoutEffect(paths);
     }
 
     /** Lists a member of which the handler rejects some values, with the accepted ones in words. */
