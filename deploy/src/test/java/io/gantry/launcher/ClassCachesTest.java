@@ -2,12 +2,11 @@ package io.gantry.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.launcher.text.Patience;
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -90,10 +89,10 @@ class ClassCachesTest {
     @Test
     void aSuccessfulRunMakesCachesInTheBackground() throws Exception {
         assertThat(quickstart("exit 0")).isZero();
-        Patience.await(
-                Duration.ofMinutes(1),
-                () -> Files.exists(distribution.resolve("classes")) ? null : distribution);
-        assertThat(distribution.resolve("classes")).doesNotExist();
+        Await.seconds(60)
+                .until(
+                        "the classes are removed",
+                        () -> !Files.exists(distribution.resolve("classes")));
         assertThat(distribution.resolve("launcher.aot")).exists();
     }
 }

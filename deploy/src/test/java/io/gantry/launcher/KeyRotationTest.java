@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.config.ControlPlaneConfig;
 import java.io.ByteArrayOutputStream;
@@ -14,7 +15,6 @@ import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,18 +79,10 @@ class KeyRotationTest {
         nodes.put(node, retry(() -> ControlPlane.start(config)));
     }
 
-    private static <T> T retry(Callable<T> call) throws Exception {
-        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (true) {
-            try {
-                return call.call();
-            } catch (SdkException | IOException | AssertionError early) {
-                if (System.nanoTime() > deadline) {
-                    throw early;
-                }
-                LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-            }
-        }
+    private static <T> T retry(Callable<T> call) {
+        return Await.seconds(60)
+                .ignoring(SdkException.class, IOException.class, AssertionError.class)
+                .value("the call succeeds", call, _ -> true);
     }
 
     private Result keys(String credentials, String... arguments) throws IOException {

@@ -3,6 +3,7 @@ package io.gantry.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.local.Distribution;
@@ -16,7 +17,6 @@ import io.gantry.launcher.local.ProcessId;
 import io.gantry.launcher.local.StatusPages;
 import io.gantry.launcher.local.Supervisor;
 import io.gantry.launcher.sample.Sample;
-import io.gantry.launcher.text.Patience;
 import io.gantry.system.GantryScript;
 import io.gantry.system.GantryScript.Result;
 import java.io.IOException;
@@ -101,7 +101,7 @@ final class LauncherIT {
         List<String> agents = agents(installation);
         assertThat(guards()).as("the sample is not fenced").isEmpty();
         fenceTheSample(installation);
-        assertThat(Patience.await(LIMIT, () -> guards().isEmpty() ? null : guards())).isNotEmpty();
+        Await.atMost(LIMIT).until("a guard", () -> !guards().isEmpty());
         Result down = gantry("down");
         assertThat(guards()).isEmpty();
         assertThat(down.code()).as(down.output()).isZero();
@@ -208,14 +208,15 @@ final class LauncherIT {
 
     private static Set<String> answersOfBothTasks(Map<String, String> replies) {
         Set<String> seen = new TreeSet<>();
-        Patience.await(
-                LIMIT,
-                () -> {
-                    answers(replies).values().stream()
-                            .filter(each -> each.startsWith("Hello"))
-                            .forEach(seen::add);
-                    return seen.size() >= 2 ? seen : null;
-                });
+        Await.atMost(LIMIT)
+                .until(
+                        "both tasks answer",
+                        () -> {
+                            answers(replies).values().stream()
+                                    .filter(each -> each.startsWith("Hello"))
+                                    .forEach(seen::add);
+                            return seen.size() >= 2;
+                        });
         assertThat(seen).hasSize(2);
         return seen;
     }
@@ -235,9 +236,9 @@ final class LauncherIT {
     private static Member leader(Installation installation) {
         try (HttpClient http = HttpClient.newHttpClient()) {
             var pages = new StatusPages(http);
-            Member found =
-                    Patience.await(
-                            LIMIT,
+            return Await.atMost(LIMIT)
+                    .value(
+                            "a leader",
                             () -> {
                                 NodeStatus status =
                                         pages.status(installation.controlPlane().getFirst());
@@ -245,7 +246,6 @@ final class LauncherIT {
                                         ? null
                                         : installation.member(status.leader());
                             });
-            return Objects.requireNonNull(found);
         }
     }
 
@@ -299,14 +299,8 @@ final class LauncherIT {
                 process.kill();
             }
         }
-        assertThat(
-                        Patience.await(
-                                LIMIT,
-                                () ->
-                                        supervisor.running(installation.members()).isEmpty()
-                                                ? "all dead"
-                                                : null))
-                .isNotNull();
+        Await.atMost(LIMIT)
+                .until("all are dead", () -> supervisor.running(installation.members()).isEmpty());
     }
 
     private static List<String> agents(Installation installation) {

@@ -3,10 +3,10 @@ package io.gantry.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.local.LogFile;
 import io.gantry.launcher.local.Member;
-import io.gantry.launcher.text.Patience;
 import io.gantry.system.PackedProgram;
 import java.io.IOException;
 import java.net.URI;
@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -212,17 +211,17 @@ final class PackageIT {
     }
 
     private <T> T await(Supplier<@Nullable T> look, Process... needed) {
-        T seen =
-                Patience.await(
-                        LIMIT,
-                        () -> {
-                            for (Process process : needed) {
-                                assertThat(process.isAlive()).as(this::logs).isTrue();
-                            }
-                            return look.get();
-                        });
-        assertThat(seen).as(this::logs).isNotNull();
-        return Objects.requireNonNull(seen);
+        try {
+            return Await.atMost(LIMIT)
+                    .value(
+                            "an answer",
+                            () -> {
+                                assertThat(needed).allMatch(Process::isAlive);
+                                return look.get();
+                            });
+        } catch (AssertionError failure) {
+            throw new AssertionError(logs(), failure);
+        }
     }
 
     private String logs() {

@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.gantry.common.time.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -50,7 +51,7 @@ final class AlarmsIT extends BalancedSite {
                             .formatted(
                                     balancer.loadBalancerArn().replaceFirst(".*:loadbalancer/", ""),
                                     topic));
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the first version",
                     () -> get().equals("one") && status().equals("SUCCESSFUL"));
             String group =
@@ -77,10 +78,10 @@ final class AlarmsIT extends BalancedSite {
                                                                             .rollback(true)
                                                                             .alarmNames("5xx"))));
 
-            Patiently.awaitTrue("an error", () -> get().contains(" 500 "));
-            JsonNode notification = Patiently.await("the notification", posts::poll);
+            Await.PROCESSES.until("an error", () -> get().contains(" 500 "));
+            JsonNode notification = Await.PROCESSES.value("the notification", posts::poll);
             assertThat(notification.path("Subject").asString()).startsWith("ALARM: \"5xx\"");
-            Patiently.awaitTrue("the rollback", () -> status().equals("ROLLBACK_SUCCESSFUL"));
+            Await.PROCESSES.until("the rollback", () -> status().equals("ROLLBACK_SUCCESSFUL"));
             assertThat(Stream.generate(this::get).limit(20)).containsOnly("one");
         } finally {
             webhook.stop(0);
@@ -104,7 +105,8 @@ final class AlarmsIT extends BalancedSite {
                         .formatted(topic, webhook.getAddress().getPort()));
         URI confirm =
                 URI.create(
-                        Patiently.await("the confirmation", posts::poll)
+                        Await.PROCESSES
+                                .value("the confirmation", posts::poll)
                                 .path("SubscribeURL")
                                 .asString());
         try (HttpClient client = HttpClient.newHttpClient()) {

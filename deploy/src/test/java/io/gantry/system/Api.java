@@ -1,5 +1,6 @@
 package io.gantry.system;
 
+import io.gantry.common.time.Await;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -88,7 +89,7 @@ final class Api implements AutoCloseable {
 
     /** Asks one node after the other until one answers. Only for what may be done twice. */
     <T> T ask(Function<EcsClient, T> question) {
-        return Patiently.await("an answer from any node", () -> askOnce(question));
+        return Await.PROCESSES.value("an answer from any node", () -> askOnce(question));
     }
 
     /** Begins with the node that answered the last time. */

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ final class AutoscalingIT extends BalancedSite {
         String region = "ap-south-2";
         LoadBalancer balancer = create(region, "ECS");
         try {
-            Patiently.awaitTrue("the first tasks", () -> get().equals("one"));
+            Await.PROCESSES.until("the first tasks", () -> get().equals("one"));
             register(region, NAME, NAME, 0, 3);
             String group = service().loadBalancers().getFirst().targetGroupArn();
             String label =
@@ -58,14 +59,15 @@ final class AutoscalingIT extends BalancedSite {
             underLoad(
                     "a scale-out and a leader kill",
                     () -> {
-                        Patiently.awaitTrue("the scale-out", () -> service().desiredCount() == 3);
+                        Await.PROCESSES.until("the scale-out", () -> service().desiredCount() == 3);
                         killLeader();
-                        Patiently.awaitTrue("the third task", () -> service().runningCount() == 3);
+                        Await.PROCESSES.until(
+                                "the third task", () -> service().runningCount() == 3);
                     });
             assertThat(counts()).containsExactly(3);
 
-            Patiently.awaitTrue("the scale-in", () -> service().desiredCount() < 3);
-            Patiently.awaitTrue(
+            Await.PROCESSES.until("the scale-in", () -> service().desiredCount() < 3);
+            Await.PROCESSES.until(
                     "no task", () -> service().desiredCount() + service().runningCount() == 0);
             assertThat(counts())
                     .doesNotHaveDuplicates()
@@ -134,7 +136,7 @@ final class AutoscalingIT extends BalancedSite {
                             .expression("PROMQL('max(queue_length) / count(queue_length)')")
                             .build();
             track(c -> c.targetValue(10.0).customizedMetricSpecification(m -> m.metrics(query)));
-            Patiently.awaitTrue("three tasks", () -> discover(targets) == 3);
+            Await.PROCESSES.until("three tasks", () -> discover(targets) == 3);
             assertThat(counts()).containsExactly(3);
             assertThat(activities().getFirst().cause()).contains("the metric is 30 with 1 task");
         } finally {

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -63,7 +64,7 @@ final class AwsBackupIT {
                                                                         .iamRoleArn(role))
                                                 .backupJobId())
                         .toList();
-        Patiently.awaitTrue("a snapshot", () -> !ec2.describeSnapshots().snapshots().isEmpty());
+        Await.PROCESSES.until("a snapshot", () -> !ec2.describeSnapshots().snapshots().isEmpty());
         shared.killLeader();
         String volumePoint = awaitBackup(jobs.getFirst());
         String filesPoint = awaitBackup(jobs.getLast());
@@ -80,7 +81,7 @@ final class AwsBackupIT {
         ec2.deleteVolume(r -> r.volumeId(volume));
         String volumeJob = restore(volumePoint, Map.of());
         String filesJob = restore(filesPoint, Map.of("newFileSystem", "true"));
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "a file system", () -> !efs.describeFileSystems().fileSystems().isEmpty());
         shared.killLeader();
         String newVolume = awaitRestore(volumeJob);
@@ -101,7 +102,7 @@ final class AwsBackupIT {
                         point ->
                                 backup.deleteRecoveryPoint(
                                         r -> r.backupVaultName("vault").recoveryPointArn(point)));
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "an empty vault",
                 () ->
                         backup.describeBackupVault(r -> r.backupVaultName("vault"))
@@ -117,7 +118,7 @@ final class AwsBackupIT {
 
     /** Returns the ARN of the recovery point. */
     private String awaitBackup(String id) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the end of a backup",
                 () -> backup.describeBackupJob(r -> r.backupJobId(id)).completionDate() != null);
         var job = backup.describeBackupJob(r -> r.backupJobId(id));
@@ -133,7 +134,7 @@ final class AwsBackupIT {
 
     /** Returns the id of the restored resource. */
     private String awaitRestore(String id) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the end of a restore",
                 () -> backup.describeRestoreJob(r -> r.restoreJobId(id)).completionDate() != null);
         var job = backup.describeRestoreJob(r -> r.restoreJobId(id));
@@ -214,7 +215,7 @@ final class AwsBackupIT {
         assertThat(response.failures()).isEmpty();
         String arn = response.tasks().getFirst().taskArn();
         Task task =
-                Patiently.await(
+                Await.PROCESSES.value(
                         "the end of a task",
                         () -> {
                             Task now = ecs.describeTasks(r -> r.tasks(arn)).tasks().getFirst();

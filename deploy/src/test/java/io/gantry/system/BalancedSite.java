@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -155,7 +156,7 @@ abstract class BalancedSite {
         try {
             step.run();
             int sent = answers.size();
-            Patiently.awaitTrue("more requests", () -> answers.size() >= sent + 100);
+            Await.PROCESSES.until("more requests", () -> answers.size() >= sent + 100);
         } finally {
             client.interrupt();
             client.join();

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +30,7 @@ final class BalancerFailoverIT {
             }
             var installation = new HostsInstallation(hosts);
             installation.configureClient(client, 1);
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "three workers",
                     () ->
                             client.attempt(
@@ -42,23 +43,23 @@ final class BalancerFailoverIT {
                                     .strip()
                                     .equals("3"));
             createBalancer();
-            Patiently.awaitTrue("an answer", this::answers);
-            Patiently.awaitTrue(
+            Await.PROCESSES.until("an answer", this::answers);
+            Await.PROCESSES.until(
                     "two nodes",
                     () -> HostsInstallation.MACHINES.stream().filter(this::runsVrrp).count() == 2);
-            Patiently.awaitTrue("one holder", () -> holders().size() == 1);
+            Await.PROCESSES.until("one holder", () -> holders().size() == 1);
 
             int first = holders().getFirst();
             hosts.get(first).run("sh", "-c", "kill -KILL $(cat worker/data-plane/lock)");
-            Patiently.awaitTrue("the other node", () -> !holders().contains(first) && answers());
-            Patiently.awaitTrue("the restarted node", () -> runsVrrp(first));
+            Await.PROCESSES.until("the other node", () -> !holders().contains(first) && answers());
+            Await.PROCESSES.until("the restarted node", () -> runsVrrp(first));
 
             installation.nodes.values().forEach(node -> node.kill());
             assertThat(answers()).isTrue();
             assertThat(holders()).hasSize(1);
             hosts.get(holders().getFirst()).run("ip", "link", "set", "eth0", "down");
             long start = System.nanoTime();
-            Patiently.awaitTrue("the failover", this::answers);
+            Await.PROCESSES.until("the failover", this::answers);
             System.out.printf(
                     "The address answered again after %d ms%n",
                     (System.nanoTime() - start) / 1_000_000);

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,7 +84,7 @@ final class CloudFormationIT {
         assertServes("kill", 2);
 
         update(parameter("Release", "3"), parameter("Image", MISSING_IMAGE));
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the rollback",
                 () -> describe("kill").stackStatusAsString().startsWith("UPDATE_ROLLBACK"));
         shared.killLeader();
@@ -110,7 +111,7 @@ final class CloudFormationIT {
     }
 
     private void await(String name, String status) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 status, () -> !describe(name).stackStatusAsString().endsWith("IN_PROGRESS"));
         assertThat(describe(name).stackStatusAsString())
                 .as(

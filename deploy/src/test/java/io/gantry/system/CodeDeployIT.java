@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,7 +48,7 @@ final class CodeDeployIT extends BalancedSite {
         deploy = shared.client(CodeDeployClient.builder(), 1, REGION);
         try {
             createDeploymentGroup(listen(balancer, 81, createGroup("green")));
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the first version",
                     () -> get().equals("one") && taskSetStates().equals(List.of("STEADY_STATE")));
             underLoad("a canary and its rollback", this::rollBackACanary);
@@ -106,8 +107,8 @@ final class CodeDeployIT extends BalancedSite {
                                                                                                             content))))
                             .deploymentId();
             killLeader();
-            String execution = Patiently.await("the hook", hook.executions::poll);
-            Patiently.awaitTrue("test traffic", () -> get(81).equals("two"));
+            String execution = Await.PROCESSES.value("the hook", hook.executions::poll);
+            Await.PROCESSES.until("test traffic", () -> get(81).equals("two"));
             assertThat(count("one", 50)).isEqualTo(50);
             deploy.putLifecycleEventHookExecutionStatus(
                     r ->
@@ -115,11 +116,11 @@ final class CodeDeployIT extends BalancedSite {
                                     .lifecycleEventHookExecutionId(execution)
                                     .status("Succeeded"));
         }
-        Patiently.awaitTrue("the canary", () -> get().equals("two"));
+        Await.PROCESSES.until("the canary", () -> get().equals("two"));
         assertThat(count("two", 600)).isBetween(25L, 100L);
 
         deploy.stopDeployment(r -> r.deploymentId(id).autoRollbackEnabled(true));
-        Patiently.awaitTrue("the rollback", () -> taskSetStates().size() == 1);
+        Await.PROCESSES.until("the rollback", () -> taskSetStates().size() == 1);
         assertThat(count("one", 100)).isEqualTo(100);
         assertThat(deploy.getDeployment(r -> r.deploymentId(id)).deploymentInfo().status())
                 .isEqualTo(DeploymentStatus.STOPPED);
@@ -162,7 +163,7 @@ final class CodeDeployIT extends BalancedSite {
                                 "--codedeploy-deployment-group",
                                 NAME))
                 .contains("Successfully deployed");
-        Patiently.awaitTrue("the end of the old tasks", () -> taskSetStates().size() == 1);
+        Await.PROCESSES.until("the end of the old tasks", () -> taskSetStates().size() == 1);
         assertThat(count("three", 50)).isEqualTo(50);
     }
 

@@ -3,6 +3,7 @@ package io.gantry.system;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Container;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -170,12 +171,12 @@ final class ContainerCluster implements AutoCloseable {
 
     /** Waits until some node leads with the knowledge of a majority. */
     Node awaitLeader() {
-        return node(Patiently.await("a leader", api::leader));
+        return node(Await.PROCESSES.value("a leader", api::leader));
     }
 
     /** Waits until a majority follows another node. */
     void awaitLeaderOtherThan(Node deposed) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "another leader",
                 () -> {
                     String leader = api.leader();
@@ -200,8 +201,8 @@ final class ContainerCluster implements AutoCloseable {
 
     /** Waits until every node serves and every worker is connected. */
     void awaitWhole() {
-        Patiently.awaitTrue("every node serves", api::allReady);
-        Patiently.awaitTrue("every worker is connected", () -> api.connectedWorkers() == SIZE);
+        Await.PROCESSES.until("every node serves", api::allReady);
+        Await.PROCESSES.until("every worker is connected", () -> api.connectedWorkers() == SIZE);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,7 +100,7 @@ final class ControlPlaneOutageIT {
                                     .stream()
                                     .filter(event -> event.message().contains(NOT_FOUND_LINE))
                                     .count();
-            Patiently.awaitTrue("the last log lines", () -> lines.getAsLong() >= missing.size());
+            Await.PROCESSES.until("the last log lines", () -> lines.getAsLong() >= missing.size());
             assertThat(lines.getAsLong()).isEqualTo(missing.size());
         }
     }

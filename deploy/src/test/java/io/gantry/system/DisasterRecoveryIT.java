@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.system.GantryScript.Result;
 import java.io.IOException;
 import java.net.URI;
@@ -81,7 +82,7 @@ final class DisasterRecoveryIT {
                                 StaticCredentialsProvider.create(
                                         AwsBasicCredentials.create(KEY, SECRET)))
                         .build()) {
-            Patiently.await(
+            Await.PROCESSES.value(
                     "SeaweedFS creates a bucket",
                     () -> {
                         try {

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -54,25 +55,25 @@ final class DnsIT {
         try {
             Supplier<Task> described =
                     () -> ecs.describeTasks(r -> r.cluster(NAME).tasks(task)).tasks().getFirst();
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the task", () -> described.get().lastStatus().matches("RUNNING|STOPPED"));
             assertThat(described.get().lastStatus())
                     .as(described.get().stoppedReason())
                     .isEqualTo("RUNNING");
             container = described.get().containers().getFirst().runtimeId();
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the task's first lookup",
                     () -> exec("/bin/busybox cat /first").contains("done"));
             assertThat(exec("/bin/busybox cat /first")).contains("10.9.9.1");
 
             change("UPSERT", "10.9.9.2");
-            Patiently.awaitTrue("the changed record", () -> exec(LOOKUP).contains("10.9.9.2"));
+            Await.PROCESSES.until("the changed record", () -> exec(LOOKUP).contains("10.9.9.2"));
 
             gantry("kill", "w1", "w2", "n1", "n2");
             assertThat(exec(LOOKUP)).contains("10.9.9.2");
             gantry("up");
             change("UPSERT", "10.9.9.3");
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "a change after the restart", () -> exec(LOOKUP).contains("10.9.9.3"));
         } finally {
             gantry("up");

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ final class DoctorIT {
             }
             deploy();
 
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "all findings", () -> FINDINGS.stream().allMatch(status()::contains));
             assertThat(status()).doesNotContain("ip-10-0-0-2: UDP", "node ip-10-0-0-1: ");
             var worker = workers.getLast().attempt(gantry(workers.getLast(), "doctor"));
@@ -74,7 +75,7 @@ final class DoctorIT {
 
             // It also removes the rules that count the probes.
             workers.forEach(host -> host.run("nft", "flush", "ruleset"));
-            Patiently.awaitTrue("no error", () -> !status().contains("\nerror "));
+            Await.PROCESSES.until("no error", () -> !status().contains("\nerror "));
             assertThat(workers.getFirst().run(gantry(workers.getFirst(), "doctor")))
                     .containsPattern("\nok .*clock.*nodes, ports.*tunnel, vrrp");
         }

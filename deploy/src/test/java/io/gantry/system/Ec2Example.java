@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -10,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.EcsClient;
@@ -90,14 +91,20 @@ final class Ec2Example {
     }
 
     /** Every request must succeed until the condition holds. */
-    private static void serveUntil(HttpClient http, HttpRequest request, BooleanSupplier condition)
-            throws Exception {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        do {
-            assertThat(http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
-                    .isEqualTo(200);
-            assertThat(deadline - System.nanoTime()).as("time left").isPositive();
-            Thread.sleep(200);
-        } while (!condition.getAsBoolean());
+    private static void serveUntil(
+            HttpClient http, HttpRequest request, Callable<Boolean> condition) {
+        Await.atMost(TIMEOUT)
+                .everyMillis(200)
+                .until(
+                        "the condition, while the service answers",
+                        () -> {
+                            assertThat(
+                                            http.send(
+                                                            request,
+                                                            HttpResponse.BodyHandlers.discarding())
+                                                    .statusCode())
+                                    .isEqualTo(200);
+                            return condition.call();
+                        });
     }
 }

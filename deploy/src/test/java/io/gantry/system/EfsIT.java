@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ final class EfsIT {
     private void awaitWorkersWithTheDirectory(boolean expected) {
         EcsClient home = shared.client(EcsClient.builder(), 1, "us-east-1");
         List<String> arns = home.listContainerInstances().containerInstanceArns();
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "workers with the capability: " + expected,
                 () ->
                         home
@@ -115,7 +116,7 @@ final class EfsIT {
                         shop,
                         "1000",
                         "echo first >/data/log; until [ -f /data/go ]; do /bin/busybox sleep 0.2; done; echo last >>/data/log");
-        Patiently.awaitTrue("the first line", () -> Files.exists(root.resolve("apps/shop/log")));
+        Await.PROCESSES.until("the first line", () -> Files.exists(root.resolve("apps/shop/log")));
         shared.killLeader();
         assertSucceeds(
                 start(
@@ -135,11 +136,11 @@ final class EfsIT {
                                 .policy(
                                         "{\"Statement\": {\"Effect\": \"Allow\", \"Principal\": \"*\", \"Action\": \"elasticfilesystem:ClientMount\"}}"));
         assertSucceeds(start(shop, "0", "[ -s /data/log ] && ! /bin/busybox touch /data/new"));
-        Patiently.awaitTrue("the unmount", () -> !mounts().contains(id));
+        Await.PROCESSES.until("the unmount", () -> !mounts().contains(id));
 
         efs.deleteMountTarget(r -> r.mountTargetId(target));
         efs.deleteFileSystem(r -> r.fileSystemId(id));
-        Patiently.awaitTrue("the deletion of the data", () -> Files.notExists(root));
+        Await.PROCESSES.until("the deletion of the data", () -> Files.notExists(root));
     }
 
     private static String mounts() {
@@ -193,7 +194,7 @@ final class EfsIT {
     }
 
     private Task awaitStop(String arn) {
-        return Patiently.await(
+        return Await.PROCESSES.value(
                 "the end of a task",
                 () -> {
                     Task task = ecs.describeTasks(r -> r.tasks(arn)).tasks().getFirst();

@@ -4,6 +4,7 @@ import static io.gantry.system.Host.gantry;
 import static io.gantry.system.HostsInstallation.MACHINES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ final class EnableTlsIT {
             client.environment.put("AWS_CA_BUNDLE", ca.toString());
             moveWorkersToHttps();
             client.run(gantry("transfer-leadership"));
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "TLS is required", () -> client.attempt(gantry("tls", "enable")).code() == 0);
             assertThat(client.run(gantry("tls", "enable"))).contains("every node requires TLS");
             assertThat(client.run(gantry("status"))).contains("leader").doesNotContain("Warning");
@@ -78,7 +79,7 @@ final class EnableTlsIT {
 
             installation.nodes.get(2).kill();
             installation.startNode(2);
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "n2 is ready again",
                     () ->
                             client.attempt(
@@ -157,7 +158,7 @@ final class EnableTlsIT {
     }
 
     private void awaitWorkers() {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the workers are connected",
                 () ->
                         client.attempt("curl", "-s", installation.endpoint(1) + "/status")
@@ -189,7 +190,7 @@ final class EnableTlsIT {
                         "--enable-execute-command",
                         "--query",
                         "tasks[0].taskArn");
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the task's log arrives",
                 () ->
                         client.attempt(

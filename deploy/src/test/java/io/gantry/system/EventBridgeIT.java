@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,10 +48,10 @@ final class EventBridgeIT {
                     "put-events",
                     "--entries",
                     "[{\"EventBusName\":\"orders\",\"Source\":\"shop\",\"DetailType\":\"order\",\"Detail\":\"{\\\"total\\\":150}\"}]");
-            assertThat(Patiently.await("the webhook", posts::poll))
+            assertThat(Await.PROCESSES.value("the webhook", posts::poll))
                     .isEqualTo("not-a-real-key {\"text\": \"an order of 150\"}");
 
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the rule's first task",
                     () ->
                             taskEvents()
@@ -60,7 +61,7 @@ final class EventBridgeIT {
                                                             .asString()
                                                             .equals("events-rule/job")));
             shared.killLeader();
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "three stopped tasks",
                     () ->
                             taskEvents()

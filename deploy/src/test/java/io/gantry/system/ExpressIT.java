@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -44,15 +45,15 @@ final class ExpressIT {
         var sibling = create("sibling", List.of(isolated), fetch(inner));
         var front = create("front", defaults, fetch(back));
         try (HttpClient http = HttpClient.newHttpClient()) {
-            Patiently.awaitTrue("the public services", () -> get(http, front).contains("back"));
-            Patiently.awaitTrue(
+            Await.PROCESSES.until("the public services", () -> get(http, front).contains("back"));
+            Await.PROCESSES.until(
                     "the internal services", () -> get(http, sibling).contains("inner"));
         } finally {
             for (var each : List.of(front, sibling, inner, back)) {
                 ecs.deleteExpressGatewayService(r -> r.serviceArn(each.serviceArn()));
             }
         }
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the balancers' deletion",
                 () -> elb.describeLoadBalancers().loadBalancers().isEmpty());
         assertThat(elb.describeTargetGroups().targetGroups()).isEmpty();

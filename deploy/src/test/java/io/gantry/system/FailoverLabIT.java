@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.launcher.lab.result.ExperimentResult;
 import io.gantry.launcher.local.Distribution;
 import io.gantry.launcher.local.Installation;
@@ -75,7 +76,7 @@ final class FailoverLabIT {
                 .call(
                         UpdateServiceRequest.builder().service("hello").desiredCount(1).build(),
                         UpdateServiceResponse.class);
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "one task",
                 () -> {
                     var service = session.remote().reader().service("default", "hello");
@@ -107,7 +108,7 @@ final class FailoverLabIT {
         var command = new FutureTask<>(() -> gantry("chaos", "run", file.toString()));
         Thread.startVirtualThread(command);
         try {
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "w2 is killed",
                     () -> session.supervisor().find(worker) == null || command.isDone());
         } finally {
@@ -123,8 +124,8 @@ final class FailoverLabIT {
         }
         assertThat(command.get().code()).as(command.get().output()).isEqualTo(128 + 9);
 
-        Patiently.awaitTrue("w2 runs again", () -> session.supervisor().find(worker) != null);
-        Patiently.awaitTrue(
+        Await.PROCESSES.until("w2 runs again", () -> session.supervisor().find(worker) != null);
+        Await.PROCESSES.until(
                 "the journal is deleted",
                 () -> session.installation().layout().faults().toFile().list().length == 0);
     }

@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.gantry.common.time.Await;
 import io.gantry.system.GantryScript.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -103,7 +104,7 @@ class FaultInjectionIT {
                                     .serviceConnectConfiguration(
                                             c -> c.enabled(true).services(endpoint)));
         }
-        Patiently.awaitTrue("Service Connect", () -> answers("back"));
+        Await.PROCESSES.until("Service Connect", () -> answers("back"));
     }
 
     @AfterAll
@@ -131,7 +132,7 @@ class FaultInjectionIT {
                 .isEqualTo("200 {'Status':'running'}");
         assertThat(call("front", "blackhole-port/stop", egress))
                 .isEqualTo("200 {'Status':'stopped'}");
-        Patiently.awaitTrue("the egress blackhole's end", () -> answers(back));
+        Await.PROCESSES.until("the egress blackhole's end", () -> answers(back));
 
         String loss = "{'LossPercent':100,'Sources':['0.0.0.0/0']}";
         String latency =
@@ -162,7 +163,7 @@ class FaultInjectionIT {
                 .isEqualTo("200 {'Status':'running'}");
         assertThat(answers(back)).isFalse();
         replace("back");
-        Patiently.awaitTrue("a task without the fault", () -> answers(address("back")));
+        Await.PROCESSES.until("a task without the fault", () -> answers(address("back")));
         assertThat(call("back", "blackhole-port/status", ingress))
                 .isEqualTo("200 {'Status':'not-running'}");
     }
@@ -171,7 +172,7 @@ class FaultInjectionIT {
     void aCutCoversNewTasksAndEndsWhenTheCommandIsKilled() throws Exception {
         var run = experiment("cut", "{kind: cut-path, peer: back, at: 0s, duration: 20m}");
         try {
-            Patiently.awaitTrue("the cut", () -> lossPercent(address("back")) == 100);
+            Await.PROCESSES.until("the cut", () -> lossPercent(address("back")) == 100);
             assertThat(answers("back")).isFalse();
             replace("back");
             replace("front");
@@ -180,7 +181,7 @@ class FaultInjectionIT {
         } finally {
             kill("cut");
         }
-        Patiently.awaitTrue("the cut's end", () -> answers("back"));
+        Await.PROCESSES.until("the cut's end", () -> answers("back"));
     }
 
     @Test
@@ -190,7 +191,7 @@ class FaultInjectionIT {
                 experiment(
                         "loss",
                         "{kind: degrade-path, peer: back, loss: 30%, at: 0s, duration: 15s}");
-        Patiently.awaitTrue("the loss", () -> lossPercent(back) > 20);
+        Await.PROCESSES.until("the loss", () -> lossPercent(back) > 20);
         assertThat(lossPercent(back)).isBetween(15, 85);
         assertPassed(lossy);
         assertThat(lossPercent(back)).isZero();
@@ -200,7 +201,7 @@ class FaultInjectionIT {
                 experiment(
                         "slow",
                         "{kind: degrade-path, peer: back, bandwidth: 80kbit, at: 0s, duration: 15s}");
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the limit", () -> in("front", download).matches("(?s)(.*\\n)?[0-9]{4,5}"));
         assertPassed(slow);
         assertThat(in("front", download)).isEqualTo("200000");
@@ -210,7 +211,7 @@ class FaultInjectionIT {
                         "delay",
                         "{kind: degrade-path, peer: back, delay: 1m, at: 0s, duration: 15s}");
         if (hasNetem()) {
-            Patiently.awaitTrue("the delay", () -> lossPercent(back) == 100);
+            Await.PROCESSES.until("the delay", () -> lossPercent(back) == 100);
             assertPassed(delayed);
         } else {
             assertThat(delayed.get().output()).contains("need the kernel module sch_netem");
@@ -226,14 +227,14 @@ class FaultInjectionIT {
                         "pressure",
                         "{kind: cpu-pressure, processes: 2, at: 0s, duration: 20m}, {kind: memory-pressure, memory: 25%, at: 0s, duration: 20m}");
         try {
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the CPU use", () -> cpuMillis() > before + 3_000 && memoryMib() >= 128);
             assertThat(memoryMib()).isLessThan(160);
             assertThat(run).isNotDone();
         } finally {
             kill("pressure");
         }
-        Patiently.awaitTrue("the pressure's end", () -> memoryMib() < 32 && stressors() == 0);
+        Await.PROCESSES.until("the pressure's end", () -> memoryMib() < 32 && stressors() == 0);
 
         String victim = task("front").taskArn();
         var full =
@@ -241,7 +242,7 @@ class FaultInjectionIT {
         if (new ProcessBuilder("sh", "-c", "echo -999 >/proc/self/oom_score_adj").start().waitFor()
                 == 0) {
             Container killed =
-                    Patiently.await(
+                    Await.PROCESSES.value(
                             "the kill",
                             () -> {
                                 Container container =
@@ -257,7 +258,7 @@ class FaultInjectionIT {
             assertThat(full.get().output()).contains("without CAP_SYS_RESOURCE");
         }
         assertPassed(full);
-        Patiently.awaitTrue("the recovery", () -> stressors() == 0 && answers("back"));
+        Await.PROCESSES.until("the recovery", () -> stressors() == 0 && answers("back"));
     }
 
     private static CompletableFuture<Result> experiment(String name, String faults)
@@ -335,7 +336,7 @@ class FaultInjectionIT {
     }
 
     private static Task task(String service) {
-        return Patiently.await(
+        return Await.PROCESSES.value(
                 "a task of " + service,
                 () -> {
                     List<String> arns =
@@ -404,7 +405,7 @@ class FaultInjectionIT {
                 printf 'POST /%s/fault/v1/network-%s HTTP/1.0\\r\\nContent-Length: %s\\r\\n\\r\\n%s' "${uri#*/}" "$1" "${#2}" "$2" >/tmp.request
                 $b nc "${uri%%/*}" 80 -e $b sh -c "$b cat /tmp.request; $b cat >/tmp.reply" && $b cat /tmp.reply
                 """;
-        return Patiently.await(
+        return Await.PROCESSES.value(
                 "an answer to " + endpoint,
                 () -> {
                     String reply = in(service, script, endpoint, body.replace('\'', '"'));

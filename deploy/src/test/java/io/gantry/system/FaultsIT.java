@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.github.dockerjava.api.DockerClient;
+import io.gantry.common.time.Await;
 import io.gantry.system.ContainerCluster.Node;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -129,7 +130,8 @@ final class FaultsIT {
         Node leader = cluster().awaitLeader();
         Node minority = cluster().followers().getFirst();
         try (var _ = Fault.CUT_OFF.inflict(minority.member())) {
-            Patiently.awaitTrue("the minority knows", () -> !cluster().api.isReady(minority.url()));
+            Await.PROCESSES.until(
+                    "the minority knows", () -> !cluster().api.isReady(minority.url()));
             cluster().api.write();
             assertThat(cluster().awaitLeader()).isEqualTo(leader);
         }
@@ -163,7 +165,8 @@ final class FaultsIT {
         Task after;
         try (var _ = Fault.CUT_OFF.inflict(stateless.workerOf(before))) {
             after = stateless.awaitReplacementOf(before);
-            Patiently.awaitTrue("both copies live", () -> !stateless.lives().overlaps().isEmpty());
+            Await.PROCESSES.until(
+                    "both copies live", () -> !stateless.lives().overlaps().isEmpty());
         }
         cluster().awaitWhole();
         stateless.awaitNewestLivesOn();
@@ -189,7 +192,7 @@ final class FaultsIT {
         ContainerCluster all = cluster();
         Node full = all.node(SmallDisk.NODE);
         try (var _ = all.smallDisk.fill()) {
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the node tells that its disk is full",
                     () -> {
                         all.api.writeMuch();
@@ -197,7 +200,7 @@ final class FaultsIT {
                     });
             // Events are the first that find no room. The log has some of its own, so the node may
             // lead until that is full too.
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "another node leads",
                     () -> {
                         all.api.writeMuch();

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import io.gantry.system.GantryScript.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,7 +43,7 @@ final class Host {
     final Map<String, String> environment = new HashMap<>();
 
     /** How long a later command may take. */
-    Duration limit = Patiently.LIMIT;
+    Duration limit = Await.PROCESSES.limit();
 
     private final Process namespaces;
 
@@ -180,7 +181,7 @@ final class Host {
     }
 
     private static int await(Process process) {
-        return await(process, Patiently.LIMIT);
+        return await(process, Await.PROCESSES.limit());
     }
 
     private static int await(Process process, Duration limit) {

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import io.gantry.system.Host.Daemon;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,7 +103,7 @@ final class HostsInstallation {
     }
 
     void awaitReady(int number) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "n" + number + " is ready",
                 () ->
                         hosts.get(number)
@@ -113,7 +114,7 @@ final class HostsInstallation {
 
     /** Waits for a node that says that it leads. */
     int leader() {
-        return Patiently.await(
+        return Await.PROCESSES.value(
                 "a leader", () -> MACHINES.stream().filter(this::leads).findFirst().orElse(null));
     }
 

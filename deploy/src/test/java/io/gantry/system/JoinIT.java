@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import io.gantry.system.GantryScript.Result;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,7 +80,7 @@ final class JoinIT {
                         .contains("registered as arn:aws:ecs:us-east-1:");
                 assertFiles(hosts.get(number), List.of(token(node), token(worker)));
             }
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the first worker knows the later nodes",
                     () ->
                             first.attempt("cat", "var/lib/gantry/worker/nodes.json")
@@ -97,7 +98,7 @@ final class JoinIT {
 
             first.run(Host.gantry("workers", "revoke", "ip-10-0-0-3"));
             assertFails(hosts.get(3), worker, "revoked");
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the worker logs why it is rejected",
                     () ->
                             hosts.get(3)
@@ -182,7 +183,7 @@ final class JoinIT {
                 aws(
                         "ecs run-task --task-definition idle --launch-type FARGATE --query tasks[0].taskArn --network-configuration awsvpcConfiguration={subnets=[%s]}"
                                 .formatted(subnet));
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the task runs",
                 () ->
                         aws("--endpoint-url https://10.0.0.3:8700 ecs describe-tasks --query tasks[0].lastStatus --tasks "
@@ -251,7 +252,7 @@ final class JoinIT {
                 "-f",
                 Files.writeString(host.directory.resolve("probe.nft"), COUNTERS).toString());
         outsider.run("bash", "-c", "echo probe >/dev/udp/" + host.address + "/8703");
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the packet arrives",
                 () ->
                         host.run("nft", "list", "chain", "ip", "probe", "before")
@@ -263,7 +264,7 @@ final class JoinIT {
         String expired =
                 joinCommand(first.run(Host.gantry("token", "worker", "--expires", "1s")), "worker");
         Instant expiry = Instant.now().plusSeconds(1);
-        Patiently.awaitTrue("the token expires", () -> Instant.now().isAfter(expiry));
+        Await.PROCESSES.until("the token expires", () -> Instant.now().isAfter(expiry));
         assertFails(outsider, expired, "The join token expired at");
         assertFails(outsider, worker.replace("worker.", "node."), "cannot join a node");
         assertFails(

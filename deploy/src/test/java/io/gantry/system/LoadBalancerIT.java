@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,18 +35,18 @@ final class LoadBalancerIT extends BalancedSite {
             aStaleNodeStopsListening();
             aKilledDataPlaneIsRestarted();
             ec2.revokeSecurityGroupIngress(r -> r.groupId(front).ipPermissions(FROM_LOOPBACK));
-            Patiently.awaitTrue("the revoked rule", () -> get().startsWith("failed"));
+            Await.PROCESSES.until("the revoked rule", () -> get().startsWith("failed"));
         } finally {
             gantry("up");
             ecs.deleteService(r -> r.cluster(NAME).service(NAME).force(true));
             elb.deleteLoadBalancer(r -> r.loadBalancerArn(balancer.loadBalancerArn()));
         }
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the nodes' removal",
                 () ->
                         !(read(file("w1", "desired.json")) + read(file("w2", "desired.json")))
                                 .contains(balancer.loadBalancerArn()));
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the interfaces' release",
                 () -> ec2.describeNetworkInterfaces().networkInterfaces().isEmpty());
     }
@@ -80,10 +81,10 @@ final class LoadBalancerIT extends BalancedSite {
                     "a spot interruption without notice",
                     () -> {
                         gantry("interrupt", "w2", "--notice", "5");
-                        Patiently.awaitTrue("the interruption", () -> stopped(before) == 1);
+                        Await.PROCESSES.until("the interruption", () -> stopped(before) == 1);
                     });
 
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "access logs",
                     () ->
                             logs
@@ -135,7 +136,7 @@ final class LoadBalancerIT extends BalancedSite {
                         .targetGroups()
                         .getFirst()
                         .targetGroupArn();
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "two healthy targets",
                 () ->
                         elb
@@ -162,7 +163,7 @@ final class LoadBalancerIT extends BalancedSite {
 
     private void replace(List<String> old, Step cause) throws Exception {
         cause.run();
-        Patiently.awaitTrue("the end of " + old, () -> stopped(old) == old.size());
+        Await.PROCESSES.until("the end of " + old, () -> stopped(old) == old.size());
         assertThat(tasks()).doesNotContainAnyElementsOf(old);
     }
 
@@ -172,7 +173,7 @@ final class LoadBalancerIT extends BalancedSite {
     }
 
     private void awaitDeployed(String version) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "version " + version,
                 () -> {
                     var deployments =
@@ -231,7 +232,7 @@ final class LoadBalancerIT extends BalancedSite {
 
     private void awaitOnly(String body) {
         var streak = new AtomicInteger();
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "30 answers in a row with " + body,
                 () -> streak.updateAndGet(count -> get().equals(body) ? count + 1 : 0) >= 30);
     }
@@ -239,12 +240,12 @@ final class LoadBalancerIT extends BalancedSite {
     private void aKilledDataPlaneIsRestarted() throws Exception {
         long killed = pid("w1");
         ProcessHandle.of(killed).orElseThrow().destroyForcibly();
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the kill", () -> !Files.exists(Path.of("/proc/" + killed)) || pid("w1") != killed);
         underLoad(
                 "the restart of a data plane",
                 () ->
-                        Patiently.awaitTrue(
+                        Await.PROCESSES.until(
                                 "a new data plane",
                                 () ->
                                         pid("w1") != killed

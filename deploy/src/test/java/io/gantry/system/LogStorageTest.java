@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.common.wire.SigV4Signer;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.aws.blob.S3BlobStore;
@@ -87,18 +88,10 @@ class LogStorageTest {
         return client(CloudWatchLogsClient.builder(), port(node));
     }
 
-    private static <T> T retry(Callable<T> call) throws Exception {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            try {
-                return call.call();
-            } catch (SdkException | IOException | AssertionError early) {
-                if (System.nanoTime() > deadline) {
-                    throw early;
-                }
-                Thread.sleep(100);
-            }
-        }
+    private static <T> T retry(Callable<T> call) {
+        return Await.atMost(TIMEOUT)
+                .ignoring(SdkException.class, IOException.class, AssertionError.class)
+                .value("the call succeeds", call, _ -> true);
     }
 
     /** Sends an event to each of some new streams, all at once. */

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,24 +70,24 @@ final class MonitoringIT {
                     "*",
                     "http://" + sample.dnsName() + "/missing[1-20]");
 
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the task's gauge",
                     () -> prometheus.query("queue_length{service='exporter'}") == 42);
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "nodes and workers", () -> prometheus.query("sum(up{job=~'gantry-.*'})") == 5);
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the worker's reading",
                     () ->
                             prometheus.query(
                                             "gantry_container_memory_bytes{cluster='default',service='exporter'}")
                                     > 0);
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the requests in Prometheus",
                     () ->
                             prometheus.query(
                                             "sum(gantry_target_group_responses_total{code='4xx',target_group=~'.*/gantry-sample/.*'})")
                                     == 20);
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the requests in CloudWatch",
                     () ->
                             cloudWatch.read(
@@ -97,7 +98,7 @@ final class MonitoringIT {
                                     == 20);
             assertThat(cloudWatch.read("AWS/ApplicationELB", "TargetResponseTime", "p50", balancer))
                     .isBetween(1e-5, 5.0);
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "CPU utilization",
                     () ->
                             cloudWatch.read(

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,7 +108,7 @@ final class PostgresVolumeIT {
         assertThat(started.failures()).isEmpty();
         String arn = started.tasks().getFirst().taskArn();
         try {
-            Task restored = Patiently.await("the restored database", () -> ifReady(arn));
+            Task restored = Await.PROCESSES.value("the restored database", () -> ifReady(arn));
             assertThat(restored.containerInstanceArn()).isEqualTo(other);
             assertThat(sum(restored)).isEqualTo("500527");
             assertThat(
@@ -175,7 +176,7 @@ final class PostgresVolumeIT {
                         .orElseThrow()
                         .value();
         String id = ec2.createSnapshot(r -> r.volumeId(volume)).snapshotId();
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the snapshot",
                 () -> {
                     var snapshot =
@@ -189,7 +190,7 @@ final class PostgresVolumeIT {
     }
 
     private Task awaitTaskOtherThan(Task previous) {
-        return Patiently.await(
+        return Await.PROCESSES.value(
                 "a new task that accepts connections",
                 () -> {
                     List<String> arns =

@@ -3,6 +3,7 @@ package io.gantry.system;
 import static io.gantry.system.VmWebStack.PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +53,8 @@ final class RealHostsIT {
     @Tag("vm")
     void theWebStackAnswersAtOneMachineAndItsTunnelIsEncrypted() {
         web.awaitBothTasks();
-        Patiently.awaitSlowly(
-                "one holder of the address", Patiently.LIMIT, () -> web.holders().size() == 1);
+        Await.slowly(Await.PROCESSES.limit())
+                .until("one holder of the address", () -> web.holders().size() == 1);
         assertThat(web.capture()).contains(WIREGUARD).doesNotContain(PAGE, "HTTP/1", VXLAN);
     }
 
@@ -131,8 +132,8 @@ final class RealHostsIT {
                 "echo $(ulimit -n) $(cat /sys/fs/cgroup/pids.max); until [ -e /go ]; do sleep 1; done; exec tail /dev/zero",
                 Map.of("requiresCompatibilities", List.of("FARGATE")));
         String task = tasks.runOnFargate("limits");
-        Patiently.awaitSlowly(
-                "the task's output", VirtualMachine.LIMIT, () -> !tasks.output(task).isEmpty());
+        Await.slowly(VirtualMachine.LIMIT)
+                .until("the task's output", () -> !tasks.output(task).isEmpty());
         assertThat(tasks.output(task)).isEqualTo("65535 2048");
         String slice =
                 "/sys/fs/cgroup/ecstasks.slice/ecstasks-" + task.replaceFirst(".*/", "") + ".slice";
@@ -193,18 +194,18 @@ final class RealHostsIT {
                         "while sleep 0.2; do curl -s -m 20 -o /dev/null -w '%{http_code}\\n' http://$0; done",
                         web.balancer);
         installation.setOnNode("traffic-encryption", false);
-        Patiently.awaitSlowly(
-                "plain traffic", VirtualMachine.LIMIT, () -> web.capture().contains(PAGE));
+        Await.slowly(VirtualMachine.LIMIT)
+                .until("plain traffic", () -> web.capture().contains(PAGE));
         installation.setOnNode("traffic-encryption", true);
-        Patiently.awaitSlowly(
-                "encrypted traffic",
-                VirtualMachine.LIMIT,
-                () -> {
-                    String packets = web.capture();
-                    return packets.contains(WIREGUARD)
-                            && !packets.contains(VXLAN)
-                            && !packets.contains(PAGE);
-                });
+        Await.slowly(VirtualMachine.LIMIT)
+                .until(
+                        "encrypted traffic",
+                        () -> {
+                            String packets = web.capture();
+                            return packets.contains(WIREGUARD)
+                                    && !packets.contains(VXLAN)
+                                    && !packets.contains(PAGE);
+                        });
         load.stop();
         assertThat(lan.run("cat", "load.log").lines()).hasSizeGreaterThan(20).containsOnly("200");
     }
@@ -256,18 +257,18 @@ final class RealHostsIT {
                 "efs",
                 "echo shared >/data/file; id -u",
                 Map.of("volumes", List.of(Map.of("name", "data", "efsVolumeConfiguration", efs))));
-        Patiently.awaitSlowly(
-                "the worker's attribute",
-                VirtualMachine.LIMIT,
-                () ->
-                        !installation
-                                .aws(
-                                        "ecs",
-                                        "list-attributes",
-                                        "--target-type=container-instance",
-                                        "--attribute-name=gantry.capability.efs")
-                                .path("attributes")
-                                .isEmpty());
+        Await.slowly(VirtualMachine.LIMIT)
+                .until(
+                        "the worker's attribute",
+                        () ->
+                                !installation
+                                        .aws(
+                                                "ecs",
+                                                "list-attributes",
+                                                "--target-type=container-instance",
+                                                "--attribute-name=gantry.capability.efs")
+                                        .path("attributes")
+                                        .isEmpty());
 
         assertThat(tasks.awaitOutput(tasks.start("efs", machine, tasks.network))).isEqualTo("0");
         assertThat(server.run("find /srv/efs -name file -printf %U:%G")).isEqualTo("1234:567");
@@ -289,15 +290,15 @@ final class RealHostsIT {
 
         assertThat(machine.run("readlink /opt/gantry")).isNotEqualTo(release);
         assertThat(machine.run("systemctl show -p MainPID gantry-worker")).isNotEqualTo(worker);
-        Patiently.awaitSlowly(
-                "the new worker",
-                VirtualMachine.LIMIT,
-                () -> {
-                    assertThat(web.page()).startsWith(PAGE);
-                    return machine.run(
-                                    "journalctl -o cat _PID=$(systemctl show --value -p MainPID gantry-worker)")
-                            .contains("connected");
-                });
+        Await.slowly(VirtualMachine.LIMIT)
+                .until(
+                        "the new worker",
+                        () -> {
+                            assertThat(web.page()).startsWith(PAGE);
+                            return machine.run(
+                                            "journalctl -o cat _PID=$(systemctl show --value -p MainPID gantry-worker)")
+                                    .contains("connected");
+                        });
         web.awaitBothTasks();
         assertThat(machine.run("docker ps -q")).isEqualTo(containers);
         assertThat(web.tasks()).isEqualTo(before);
@@ -344,17 +345,15 @@ final class RealHostsIT {
                 "--tags=key=gantry:volume,value=keep",
                 tasks.network,
                 volume("sizeInGiB=1"));
-        Patiently.awaitSlowly(
-                "the first start",
-                VirtualMachine.LIMIT,
-                () -> tasks.output("").contains("start 1"));
+        Await.slowly(VirtualMachine.LIMIT)
+                .until("the first start", () -> tasks.output("").contains("start 1"));
         web.awaitBothTasks();
 
         assertThat(web.holders()).hasSize(1);
         VirtualMachine holder = web.holders().getFirst();
         holder.cutPower();
-        Patiently.awaitSlowly(
-                "the other machine's answer", Patiently.LIMIT, () -> web.page().startsWith(PAGE));
+        Await.slowly(Await.PROCESSES.limit())
+                .until("the other machine's answer", () -> web.page().startsWith(PAGE));
 
         for (VirtualMachine machine : installation.machines) {
             if (!machine.equals(holder)) {
@@ -364,10 +363,8 @@ final class RealHostsIT {
         }
         installation.onBoth(VirtualMachine::awaitBoot);
         web.awaitBothTasks();
-        Patiently.awaitSlowly(
-                "the second start",
-                VirtualMachine.LIMIT,
-                () -> tasks.output("").contains("start 2"));
+        Await.slowly(VirtualMachine.LIMIT)
+                .until("the second start", () -> tasks.output("").contains("start 2"));
     }
 
     @Test
@@ -379,12 +376,12 @@ final class RealHostsIT {
         String second = installation.machines.getLast().address;
         assertThat(first.run(peers)).contains(second);
         lan.run(Host.gantry("workers", "revoke", "ip-10-99-0-12"));
-        Patiently.awaitSlowly(
-                "the peer's removal",
-                Patiently.LIMIT,
-                () ->
-                        !first.run("test ! -e /run/netns/gantry-8703-wg || " + peers)
-                                .contains(second));
+        Await.slowly(Await.PROCESSES.limit())
+                .until(
+                        "the peer's removal",
+                        () ->
+                                !first.run("test ! -e /run/netns/gantry-8703-wg || " + peers)
+                                        .contains(second));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -48,7 +49,7 @@ final class ScalingExample {
 
         assertThat(get(url + "/cgi-bin/error")).contains("logged");
         String alarm = terraform.output("errors_alarm");
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the alarm on the logged error",
                 () ->
                         metrics.describeAlarms(r -> r.alarmNames(alarm))
@@ -104,7 +105,7 @@ final class ScalingExample {
     }
 
     private void awaitActivity(String description, String cause) {
-        Patiently.awaitTrue(description, () -> hasActivity(description, cause));
+        Await.PROCESSES.until(description, () -> hasActivity(description, cause));
     }
 
     private boolean hasActivity(String description, String cause) {
@@ -119,7 +120,7 @@ final class ScalingExample {
     }
 
     private void awaitLog(String group, String text) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 text,
                 () ->
                         !logs.filterLogEvents(

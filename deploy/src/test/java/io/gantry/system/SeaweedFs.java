@@ -1,5 +1,6 @@
 package io.gantry.system;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -69,7 +70,7 @@ final class SeaweedFs implements AutoCloseable {
                         .redirectErrorStream(true)
                         .redirectOutput(directory.resolve("mount.log").toFile())
                         .start();
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the SeaweedFS mount",
                 () -> {
                     try {

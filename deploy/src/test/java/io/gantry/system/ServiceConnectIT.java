@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -97,10 +98,10 @@ final class ServiceConnectIT {
                                     ecs.deleteService(
                                             r -> r.cluster(CLUSTER).service(arn).force(true)));
         }
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the interfaces' release",
                 () -> ec2.describeNetworkInterfaces().networkInterfaces().isEmpty());
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the proxies' removal",
                 () ->
                         workers()
@@ -212,7 +213,7 @@ final class ServiceConnectIT {
     }
 
     private void awaitDeployed(String name) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the deployment of " + name,
                 () -> {
                     var deployments = service(name).deployments();
@@ -259,7 +260,8 @@ final class ServiceConnectIT {
                 r ->
                         r.serviceDeploymentArn(service("back").currentServiceDeployment())
                                 .stopType("ROLLBACK"));
-        Patiently.awaitTrue("the rollback", () -> answers(50, "").stream().allMatch("two"::equals));
+        Await.PROCESSES.until(
+                "the rollback", () -> answers(50, "").stream().allMatch("two"::equals));
         awaitDeployed("back");
     }
 
@@ -307,7 +309,7 @@ final class ServiceConnectIT {
     }
 
     private void awaitInFront(String script, String text) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 text + " from " + script, () -> (inFront(script) + '\n').contains(text));
     }
 

@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -128,7 +129,8 @@ final class ServicesExample {
         terraform.destroy();
         assertThat(ecr.describeRepositories().repositories()).isEmpty();
         assertThat(efs.describeFileSystems().fileSystems()).isEmpty();
-        Patiently.awaitTrue("the deletion of the file system's data", () -> Files.notExists(data));
+        Await.PROCESSES.until(
+                "the deletion of the file system's data", () -> Files.notExists(data));
         assertThat(cloudMap.listNamespaces(_ -> {}).namespaces()).isEmpty();
         assertThat(ecs.listClusters().clusterArns()).isEmpty();
         assertThat(
@@ -147,13 +149,13 @@ final class ServicesExample {
         assertThat(before).hasSize(2);
 
         var oldAnswers = new HashSet<String>();
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "an answer of each task",
                 () -> oldAnswers.add(body(client, url)) && oldAnswers.size() == 2);
 
         ecs.stopTask(r -> r.cluster(cluster).task(before.getFirst()));
         var answers = new HashSet<>(oldAnswers);
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the replacement of a task",
                 () -> {
                     answers.add(body(client, url));
@@ -168,7 +170,7 @@ final class ServicesExample {
         assertThat(discover(namespace, "back"))
                 .contains(before.getLast())
                 .doesNotContain(before.getFirst());
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "an answer of the new task",
                 () -> {
                     String answer = body(client, url);
@@ -186,7 +188,7 @@ final class ServicesExample {
         String task = discover(terraform.output("namespace"), "front").getFirst();
         ecs.stopTask(r -> r.cluster(cluster).task(task));
         String visits =
-                Patiently.await(
+                Await.PROCESSES.value(
                         "a visit to the next task",
                         () -> {
                             try {
@@ -200,7 +202,8 @@ final class ServicesExample {
     }
 
     private void codeDeployReplacesTheTask(HttpClient client, String url) throws Exception {
-        Patiently.awaitTrue("the first task", () -> body(client, url).startsWith("blue-green on "));
+        Await.PROCESSES.until(
+                "the first task", () -> body(client, url).startsWith("blue-green on "));
         String blue = body(client, url);
         var codeDeploy = shared.client(CodeDeployClient.builder(), 1, REGION);
         String id =
@@ -217,7 +220,7 @@ final class ServicesExample {
                                                                                         c.content(
                                                                                                 appSpec()))))
                         .deploymentId();
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the deployment",
                 () -> {
                     assertThat(body(client, url)).startsWith("blue-green on ");

@@ -1,5 +1,6 @@
 package io.gantry.system;
 
+import io.gantry.common.time.Await;
 import io.gantry.system.Lives.Life;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -112,12 +113,12 @@ final class Singleton {
 
     /** Waits until its task runs, and says which one it is. */
     Task awaitRunning() {
-        return Patiently.await("the singleton runs", this::running);
+        return Await.PROCESSES.value("the singleton runs", this::running);
     }
 
     /** Waits until a task runs that is not {@code other}. */
     Task awaitReplacementOf(Task other) {
-        return Patiently.await(
+        return Await.PROCESSES.value(
                 "another copy of the singleton runs",
                 () -> {
                     Task task = running();
@@ -148,16 +149,16 @@ final class Singleton {
 
     /** Waits until a copy has recorded that it lives, beyond the {@code known} ones. */
     void awaitMoreCopiesThan(int known) {
-        Patiently.awaitTrue("a new copy records its life", () -> lives().lives().size() > known);
+        Await.PROCESSES.until("a new copy records its life", () -> lives().lives().size() > known);
     }
 
     /** Waits until exactly one copy runs, and has done so for a moment since this was called. */
     void awaitNewestLivesOn() {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "one copy runs",
                 () -> cluster.runningTasks(family).size() == 1 && running() != null);
         Life newest = lives().lives().getLast();
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the newest copy lives on",
                 () -> lives().lives().getLast().last() > newest.last() + MOMENT_CENTIS);
     }

@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -173,14 +174,14 @@ final class StagesIT {
                                                                                 b.enable(true)
                                                                                         .rollback(
                                                                                                 true)))));
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "a task that failed",
                 () ->
                         service(ROLLING).deployments().stream()
                                 .map(Deployment::failedTasks)
                                 .anyMatch(failed -> failed != null && failed > 0));
         killLeader();
-        Patiently.awaitTrue("an end", () -> ended(latest(ROLLING)));
+        Await.PROCESSES.until("an end", () -> ended(latest(ROLLING)));
         assertThat(latest(ROLLING).status()).isEqualTo(ServiceDeploymentStatus.ROLLBACK_SUCCESSFUL);
         assertThatOnlyRuns(ROLLING, good);
     }
@@ -190,7 +191,7 @@ final class StagesIT {
     }
 
     private void killLeader() throws IOException {
-        String leader = Patiently.await("a leader", api::leader);
+        String leader = Await.PROCESSES.value("a leader", api::leader);
         installation.signal(leader, "KILL");
         installation.up();
     }
@@ -240,7 +241,7 @@ final class StagesIT {
     }
 
     private ServiceDeployment nextAfter(String service, ServiceDeployment seen) {
-        return Patiently.await(
+        return Await.PROCESSES.value(
                 "anything after " + seen,
                 () -> {
                     ServiceDeployment now = latest(service);
@@ -282,7 +283,7 @@ final class StagesIT {
     }
 
     private void awaitFirstDeployment(String service) {
-        Patiently.awaitTrue("the first deployment", () -> ended(latest(service)));
+        Await.PROCESSES.until("the first deployment", () -> ended(latest(service)));
     }
 
     private String register(String family, String seconds) {
@@ -311,7 +312,7 @@ final class StagesIT {
     }
 
     private void assertThatOnlyRuns(String name, String definition) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "one deployment with all its tasks",
                 () -> {
                     Service service = service(name);

@@ -3,6 +3,7 @@ package io.gantry.system;
 import static io.gantry.system.HostsInstallation.MACHINES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ final class ThreeHostsIT {
             installation.startWorker(2);
             installation.startWorker(3);
             for (Peer peer : peers) {
-                Patiently.awaitTrue(
+                Await.PROCESSES.until(
                         "the rule is revoked", () -> call(outsider, peer).equals("timeout"));
             }
             Peer late = createService("late", web, List.of(2)).getFirst();
@@ -103,7 +104,7 @@ final class ThreeHostsIT {
     }
 
     private void awaitWorkers(int count) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the workers have registered",
                 () ->
                         aws("ecs describe-clusters --query clusters[].registeredContainerInstancesCount")
@@ -137,7 +138,7 @@ final class ThreeHostsIT {
         aws(
                 "ecs create-service --launch-type FARGATE --task-definition peer --service-name %s --desired-count %d --network-configuration awsvpcConfiguration={subnets=[%s],securityGroups=[%s],assignPublicIp=ENABLED}"
                         .formatted(name, machines.size(), subnets.replace('\t', ','), group));
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 name + " runs",
                 () ->
                         aws("ecs describe-services --query services[0].runningCount --services "
@@ -190,7 +191,7 @@ final class ThreeHostsIT {
      */
     private void assertAllowed(Peer from, Peer to) {
         String expected = from.privateIp() + " " + to.privateIp();
-        Patiently.awaitTrue(from + " reaches " + to, () -> call(from, to).equals(expected));
+        Await.PROCESSES.until(from + " reaches " + to, () -> call(from, to).equals(expected));
     }
 
     private void assertDenied(Peer from, Peer to) {
@@ -201,7 +202,7 @@ final class ThreeHostsIT {
     private void assertTrafficContinues(List<Peer> peers) {
         for (Peer peer : peers) {
             int before = exchanges(peer);
-            Patiently.awaitTrue(peer + " makes progress", () -> exchanges(peer) > before + 5);
+            Await.PROCESSES.until(peer + " makes progress", () -> exchanges(peer) > before + 5);
         }
     }
 
@@ -213,13 +214,13 @@ final class ThreeHostsIT {
 
     private void assertEachTaskLoggedItsSecretOnce(int tasks) {
         String query = "logs filter-log-events --log-group-name peers --query events[].message";
-        Patiently.awaitTrue("all have logged", () -> aws(query).split("\t", -1).length >= tasks);
+        Await.PROCESSES.until("all have logged", () -> aws(query).split("\t", -1).length >= tasks);
         assertThat(aws(query).split("\t", -1)).hasSize(tasks).containsOnly("hello");
     }
 
     /** The table that counts the probes of other workers does not belong to tasks. */
     private static void awaitNoNetworkState(Host host) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "no namespace, device or rule is left on " + host.address,
                 () ->
                         host.run("ip", "netns", "list").isEmpty()

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -118,7 +119,7 @@ final class UpgradeIT {
                 }
                 awaitCurrentLevel();
                 site.current("restart", "w2");
-                Patiently.awaitTrue(
+                Await.PROCESSES.until(
                         "only the single task to have a lease", () -> guardedContainers() == 1);
                 all.verify(site.ecs("n1"));
             }
@@ -139,12 +140,12 @@ final class UpgradeIT {
                         site.ecs("n1"), true, 2, task -> !task.group().equals(fenced.group()))) {
             site.current("kill", "n1", "n2", "n3");
             Instant killed = Instant.now();
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "all leases to expire", () -> Instant.now().isAfter(killed.plus(LEASE_EXPIRY)));
             assertThat(UpgradeTasks.get(fenced)).doesNotStartWith("Hello");
 
             site.current("up");
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the report of the fenced task",
                     () ->
                             AcsTask.LEASE_EXPIRED.equals(
@@ -164,7 +165,7 @@ final class UpgradeIT {
     }
 
     private void awaitCurrentLevel() {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "feature level 3", () -> NODES.stream().allMatch(node -> level(node) == 3));
     }
 
@@ -233,7 +234,7 @@ final class UpgradeIT {
         assertThat(site.current("workers", "keys")).contains("w1", "w2");
         runShortTasks();
         putParameter("n3");
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the old leases to expire",
                 () -> Instant.now().isAfter(upgraded.plus(LEASE_EXPIRY)));
         verify("workers with their own keys");
@@ -268,7 +269,7 @@ final class UpgradeIT {
                                 .getPath()
                         : environment.get("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
         JsonNode keys =
-                Patiently.await(
+                Await.PROCESSES.value(
                         "the keys of the task role",
                         () ->
                                 Stream.of("w1", "w2")
@@ -306,7 +307,7 @@ final class UpgradeIT {
                         .taskDefinition()
                         .taskDefinitionArn();
         List<String> instances = ecs.listContainerInstances().containerInstanceArns();
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "connected workers",
                 () ->
                         ecs
@@ -334,7 +335,7 @@ final class UpgradeIT {
     private void awaitExit(Task task, int code) {
         EcsClient ecs = site.ecs("n2");
         Task stopped =
-                Patiently.await(
+                Await.PROCESSES.value(
                         "the end of " + task.taskArn(),
                         () -> {
                             Task now =
@@ -356,7 +357,7 @@ final class UpgradeIT {
         } else {
             ecs.updateService(r -> r.service(name).forceNewDeployment(true));
         }
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the deployment of " + name,
                 () -> {
                     Service service =
@@ -370,7 +371,7 @@ final class UpgradeIT {
         assertThat(ecs.listTasks(r -> r.serviceName(name)).taskArns())
                 .hasSize(1)
                 .doesNotContain(before.taskArn());
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the old task to end", () -> !UpgradeTasks.get(before).startsWith("Hello"));
     }
 
@@ -431,7 +432,7 @@ final class UpgradeIT {
                                                                 vpc -> vpc.subnets(subnets))));
         assertThat(started.tasks()).as("%s", started.failures()).hasSize(1);
         awaitExit(started.tasks().getFirst(), 0);
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the log line",
                 () ->
                         logs.filterLogEvents(r -> r.logGroupName("upgrade")).events().stream()
@@ -444,7 +445,7 @@ final class UpgradeIT {
         data.writeThroughAllNodes();
         data.verifyResources();
         data.verifyHistory();
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the sample behind its load balancer",
                 () -> {
                     try {

@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.DockerClient;
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,7 +51,7 @@ final class UpgradeTasks implements AutoCloseable {
             throws IOException {
         this.watched = watched;
         this.docker = docker;
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 count + " tasks that answer",
                 () -> {
                     List<Task> found = list(ecs);
@@ -86,7 +87,8 @@ final class UpgradeTasks implements AutoCloseable {
     /** Compares the tasks with those at the start, in the API and in the engine or kernel. */
     void verify(EcsClient ecs) throws IOException {
         int sent = requests.get();
-        Patiently.awaitTrue("a request to each task", () -> requests.get() >= sent + tasks.size());
+        Await.PROCESSES.until(
+                "a request to each task", () -> requests.get() >= sent + tasks.size());
         assertThat(failures).as("failures among %d requests", requests.get()).isEmpty();
         assertThat(identities(list(ecs))).containsExactlyInAnyOrderElementsOf(identities);
     }

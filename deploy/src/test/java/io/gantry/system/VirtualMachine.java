@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import io.gantry.system.GantryScript.Result;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ final class VirtualMachine {
     }
 
     void awaitBoot() {
-        Patiently.awaitSlowly(name + " answers", LIMIT, () -> attempt("true").code() == 0);
+        Await.slowly(LIMIT).until(name + " answers", () -> attempt("true").code() == 0);
     }
 
     /** Loses the page cache, as a real power cut does. */

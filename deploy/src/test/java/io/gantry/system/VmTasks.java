@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -108,7 +109,7 @@ final class VmTasks {
     }
 
     JsonNode awaitStop(String task) {
-        Patiently.awaitSlowly("the end of " + task, VirtualMachine.LIMIT, () -> isStopped(task));
+        Await.slowly(VirtualMachine.LIMIT).until("the end of " + task, () -> isStopped(task));
         return describe(task);
     }
 
@@ -122,7 +123,8 @@ final class VmTasks {
         assertThat(stopped.at("/containers/0/exitCode").asInt(-1))
                 .as("%s%n%s", output(task), stopped)
                 .isZero();
-        Patiently.awaitSlowly("the log of " + task, Patiently.LIMIT, () -> !output(task).isEmpty());
+        Await.slowly(Await.PROCESSES.limit())
+                .until("the log of " + task, () -> !output(task).isEmpty());
         return output(task);
     }
 

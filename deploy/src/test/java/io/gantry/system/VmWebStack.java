@@ -1,5 +1,6 @@
 package io.gantry.system;
 
+import io.gantry.common.time.Await;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -46,20 +47,20 @@ final class VmWebStack {
     /** The tasks are on both machines, so this needs the tunnel. */
     void awaitBothTasks() {
         var pages = new HashSet<String>();
-        Patiently.awaitSlowly(
-                "answers of two tasks",
-                VirtualMachine.LIMIT,
-                () -> {
-                    for (int request = 0; request < 4; request++) {
-                        String page = page();
-                        if (!page.startsWith(PAGE)) {
-                            pages.clear();
-                            return false;
-                        }
-                        pages.add(page);
-                    }
-                    return pages.size() >= 2;
-                });
+        Await.slowly(VirtualMachine.LIMIT)
+                .until(
+                        "answers of two tasks",
+                        () -> {
+                            for (int request = 0; request < 4; request++) {
+                                String page = page();
+                                if (!page.startsWith(PAGE)) {
+                                    pages.clear();
+                                    return false;
+                                }
+                                pages.add(page);
+                            }
+                            return pages.size() >= 2;
+                        });
     }
 
     List<VirtualMachine> holders() {
@@ -84,7 +85,7 @@ final class VmWebStack {
                         "-i",
                         "vm1",
                         "host 10.99.0.11 and host 10.99.0.12");
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "the capture", () -> lan.run("cat", "capture.log").contains("listening"));
         awaitBothTasks();
         awaitBothTasks();

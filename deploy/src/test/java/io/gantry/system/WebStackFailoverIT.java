@@ -2,6 +2,7 @@ package io.gantry.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -121,11 +122,11 @@ final class WebStackFailoverIT {
                             0,
                             20,
                             TimeUnit.MILLISECONDS);
-            Patiently.awaitTrue("the first answer", () -> !answers.isEmpty());
+            Await.PROCESSES.until("the first answer", () -> !answers.isEmpty());
             step.run();
             int sent = answers.size();
             // A killed worker's task may still be in the middle of its replacement.
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "answers from two tasks after " + what,
                     () -> answers.size() >= sent + 150 && latest(answers).size() == 2);
         }
@@ -146,7 +147,7 @@ final class WebStackFailoverIT {
     }
 
     private Stack await(String id, String status) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 status, () -> !describe(id).stackStatusAsString().endsWith("IN_PROGRESS"));
         Stack stack = describe(id);
         assertThat(stack.stackStatusAsString()).as(stack.stackStatusReason()).isEqualTo(status);
@@ -164,7 +165,7 @@ final class WebStackFailoverIT {
     }
 
     private void awaitNewDataPlane(String worker, long killed) {
-        Patiently.awaitTrue(
+        Await.PROCESSES.until(
                 "a new data plane of " + worker,
                 () -> {
                     long pid = dataPlane(worker);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.github.dockerjava.api.DockerClient;
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.worker.WorkerAgent;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import software.amazon.awssdk.services.ecs.EcsClient;
@@ -28,7 +28,6 @@ import software.amazon.awssdk.services.ecs.model.Task;
 /** A control-plane node and a worker on the engine of this machine, in this process. */
 final class WholeCluster implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(40);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
 
     final EcsClient ecs;
     final DockerClient engine = TestImage.engine();
@@ -119,17 +118,7 @@ final class WholeCluster implements AutoCloseable {
 
     /** Looks until what is seen is as wanted. */
     static <T> T await(Supplier<T> look, Predicate<T> wanted) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (true) {
-            T seen = look.get();
-            if (wanted.test(seen)) {
-                return seen;
-            }
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("still " + seen);
-            }
-            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
-        }
+        return Await.atMost(PATIENCE).everyMillis(20).value("the wanted state", look::get, wanted);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.system.GantryScript.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,7 +72,7 @@ final class WorkerKeysIT {
                     .contains("worker/w1 is not authorized");
 
             run(gantry, "workers", "revoke", "w1");
-            Patiently.awaitTrue(
+            Await.PROCESSES.until(
                     "the worker's log",
                     () -> read(home.resolve("logs/w1.log")).contains("this worker was revoked"));
             assertThat(run(gantry, "workers")).contains("w1 (" + instance + ") was revoked");

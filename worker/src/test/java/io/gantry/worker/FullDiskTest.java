@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.gantry.common.time.Await;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -50,11 +51,10 @@ final class FullDiskTest {
         return WorkerAgent.start(WorkerConfig.from(settings::get));
     }
 
-    private static void awaitStatus(FakeNode node, String text) throws InterruptedException {
-        long deadline = System.nanoTime() + SECONDS.toNanos(30);
-        while (!String.valueOf(node.telemetry.poll(1, SECONDS)).contains(text)) {
-            assertThat(System.nanoTime() - deadline).as("time for %s", text).isNegative();
-        }
+    private static void awaitStatus(FakeNode node, String text) {
+        Await.seconds(30)
+                .everyMillis(0)
+                .until(text, () -> String.valueOf(node.telemetry.poll(1, SECONDS)).contains(text));
     }
 
     private void run(String script) throws Exception {

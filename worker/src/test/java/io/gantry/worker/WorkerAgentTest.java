@@ -10,6 +10,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.ListenerRule;
@@ -350,41 +351,34 @@ final class WorkerAgentTest {
         }
     }
 
-    private static void awaitTrue(Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (true) {
-            try {
-                if (condition.call()) {
-                    return;
-                }
-            } catch (ConnectException notYet) {
-                // The deadline below applies.
-            }
-            assertThat(System.nanoTime() - end).as("time past the deadline").isNegative();
-            Thread.sleep(20);
-        }
+    private static void awaitTrue(Callable<Boolean> condition) {
+        Await.seconds(60)
+                .everyMillis(20)
+                .ignoring(ConnectException.class)
+                .until("the condition", condition);
     }
 
     private String awaitMetadataAddress() throws Exception {
         return await("ECS_CONTAINER_METADATA_URI_V4=");
     }
 
-    private String await(String variable) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (System.nanoTime() < end) {
-            try (Stream<Path> files = Files.walk(directory)) {
-                Path environment =
-                        files.filter(file -> file.endsWith("work/env")).findFirst().orElse(null);
-                if (environment != null) {
-                    for (String line : Files.readAllLines(environment)) {
-                        if (line.startsWith(variable)) {
-                            return line.substring(line.indexOf('=') + 1);
-                        }
+    private String await(String variable) {
+        return Await.seconds(10).everyMillis(0).value(variable, () -> environmentValue(variable));
+    }
+
+    private String environmentValue(String variable) throws Exception {
+        try (Stream<Path> files = Files.walk(directory)) {
+            Path environment =
+                    files.filter(file -> file.endsWith("work/env")).findFirst().orElse(null);
+            if (environment != null) {
+                for (String line : Files.readAllLines(environment)) {
+                    if (line.startsWith(variable)) {
+                        return line.substring(line.indexOf('=') + 1);
                     }
                 }
             }
         }
-        throw new AssertionError("not in the environment: " + variable);
+        return null;
     }
 
     private static JsonNode fetch(String address, int status) throws Exception {

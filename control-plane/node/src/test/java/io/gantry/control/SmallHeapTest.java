@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.control.config.ControlPlaneConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,13 +79,14 @@ class SmallHeapTest {
                                 "none"));
         builder.environment().putAll(settings);
         node = builder.start();
-        long deadline = System.nanoTime() + Duration.ofSeconds(90).toNanos();
-        while (!call("ListClusters", "{}").startsWith("200")) {
-            assertThat(node.isAlive() && System.nanoTime() < deadline)
-                    .as("the node starts")
-                    .isTrue();
-            LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
-        }
+        Await.seconds(90)
+                .everyMillis(200)
+                .until(
+                        "the node starts",
+                        () -> {
+                            assertThat(node.isAlive()).as("the node runs").isTrue();
+                            return call("ListClusters", "{}").startsWith("200");
+                        });
     }
 
     @AfterEach
@@ -150,12 +152,18 @@ class SmallHeapTest {
     void theOperatorsQuotaReachesTheState() throws Exception {
         stop();
         start(Map.of("GANTRY_QUOTAS", "capacityProviders=5, clusters = 1"));
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-        String response = "200";
-        for (int i = 0; response.startsWith("200") && System.nanoTime() < deadline; i++) {
-            response = call("CreateCluster", "{\"clusterName\":\"c" + i + "\"}");
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        }
+        var count = new AtomicInteger();
+        String response =
+                Await.seconds(30)
+                        .value(
+                                "a rejection",
+                                () ->
+                                        call(
+                                                "CreateCluster",
+                                                "{\"clusterName\":\"c"
+                                                        + count.getAndIncrement()
+                                                        + "\"}"),
+                                reply -> !reply.startsWith("200"));
         assertThat(response).contains("ClientException", "quota of 1 clusters");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.control.kernel.tls.CertificateAuthority;
@@ -16,7 +17,6 @@ import io.gantry.launcher.client.PinnedTrust;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Member.Kind;
-import io.gantry.launcher.text.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -24,7 +24,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -62,9 +61,10 @@ class JoinClientTest {
                                                 "GANTRY_PEERS",
                                                 "n1=" + ADDRESS))));
         Credentials key =
-                Patience.await(
-                        Duration.ofMinutes(1),
-                        () -> Credentials.read(data.resolve("root-credentials")));
+                Await.seconds(60)
+                        .value(
+                                "the root key",
+                                () -> Credentials.read(data.resolve("root-credentials")));
         root =
                 new Remote(
                         new PinnedTrust(JoinToken.pinOf(AUTHORITY.certificate())).client(),
@@ -127,7 +127,7 @@ class JoinClientTest {
     void aJoinIsAuditedWithoutItsSecrets() {
         String token = token(root, "worker", 60);
         JoinClient.Grant grant = client(token).redeem("audited");
-        String record = Patience.await(Duration.ofMinutes(1), () -> auditRecord("audited"));
+        String record = Await.seconds(60).value("the audit record", () -> auditRecord("audited"));
         assertThat(record)
                 .contains("\"type\":\"JoinToken\"")
                 .doesNotContain(token, grant.key().secret());
@@ -149,7 +149,7 @@ class JoinClientTest {
     void expiredAndUnknownTokensAreRejected() {
         String token = token(root, "worker", 1);
         Instant expiry = Instant.now().plusSeconds(1);
-        Patience.await(Duration.ofMinutes(1), () -> Instant.now().isAfter(expiry) ? expiry : null);
+        Await.seconds(60).until("the token expires", () -> Instant.now().isAfter(expiry));
         assertThatThrownBy(() -> client(token).redeem("w2")).hasMessageContaining("expired at");
         token(root, "worker", 60);
         assertThatThrownBy(() -> client(token).redeem("w2"))

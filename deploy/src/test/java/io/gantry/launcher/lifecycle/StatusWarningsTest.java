@@ -4,18 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.config.ControlPlaneConfig;
 import io.gantry.launcher.client.Credentials;
 import io.gantry.launcher.client.Remote;
 import io.gantry.launcher.local.StatusPages;
-import io.gantry.launcher.text.Patience;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,11 +64,7 @@ final class StatusWarningsTest {
         URI second = start("n2", (directory.toFile().getUsableSpace() >> 20) * 3 / 5);
         var pages = new StatusPages(http);
         for (URI node : List.of(first, second)) {
-            assertThat(
-                            Patience.await(
-                                    Duration.ofSeconds(60),
-                                    () -> pages.text(node.resolve("/readyz"))))
-                    .isNotNull();
+            Await.seconds(60).value("the node is ready", () -> pages.text(node.resolve("/readyz")));
         }
 
         var remote =

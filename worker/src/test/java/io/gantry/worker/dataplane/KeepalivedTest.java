@@ -2,6 +2,7 @@ package io.gantry.worker.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import io.gantry.common.traffic.BalancerNode;
 import io.gantry.worker.network.WiredNode;
 import java.nio.file.Files;
@@ -24,19 +25,27 @@ final class KeepalivedTest {
             for (String name : directories) {
                 Path directory = Files.createDirectories(Path.of(name));
                 var keepalived = new Keepalived(directory);
-                do {
-                    keepalived.reconcile(List.of(new WiredNode(node, null, "eth0")), true);
-                    Thread.sleep(100);
-                } while (keepalived.error() == null
-                        && !(Files.readString(directory.resolve("keepalived.log"))
-                                        .contains("Entering MASTER")
-                                && Files.readString(directory.resolve("keepalived.conf"))
-                                        .contains("priority 150")));
+                Await.seconds(90)
+                        .until(
+                                "a master or an error",
+                                () -> {
+                                    keepalived.reconcile(
+                                            List.of(new WiredNode(node, null, "eth0")), true);
+                                    return keepalived.error() != null
+                                            || (Files.readString(
+                                                                    directory.resolve(
+                                                                            "keepalived.log"))
+                                                            .contains("Entering MASTER")
+                                                    && Files.readString(
+                                                                    directory.resolve(
+                                                                            "keepalived.conf"))
+                                                            .contains("priority 150"));
+                                });
                 Thread.sleep(500);
                 Keepalived.abandon(directory).close();
-                while (Keepalived.runsIn(directory)) {
-                    Thread.sleep(10);
-                }
+                Await.seconds(90)
+                        .everyMillis(10)
+                        .until("keepalived ends", () -> !Keepalived.runsIn(directory));
             }
         }
     }

@@ -9,6 +9,7 @@ import io.gantry.common.dns.RecordSet;
 import io.gantry.common.dns.Zone;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.common.traffic.BalancerConfig;
 import io.gantry.common.traffic.BalancerConfig.Protocol;
 import io.gantry.common.traffic.BalancerNode;
@@ -217,10 +218,8 @@ final class ReplacementTest {
                 .orElseThrow();
     }
 
-    private static void awaitTrue(Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) {
-            Thread.sleep(50);
-        }
+    private static void awaitTrue(Callable<Boolean> condition) {
+        Await.seconds(240).everyMillis(50).until("the condition", condition);
     }
 
     private List<Integer> hostPorts() throws IOException {

@@ -13,6 +13,7 @@ import io.gantry.common.acs.AcsContainerBuilder;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.check.Check;
+import io.gantry.common.time.Await;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
@@ -296,10 +297,9 @@ final class DockerRuntimeTest {
                         new AgentAction.RemoveTask(
                                 task, List.of(first.runtimeId(), second.runtimeId())));
         String volume = ContainerNames.volume(task, "data");
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (volumeExists(volume)) {
-            assertThat(System.nanoTime()).isLessThan(end);
-        }
+        Await.seconds(10)
+                .everyMillis(0)
+                .until("the volume is removed", () -> !volumeExists(volume));
     }
 
     private static boolean volumeExists(String name) throws IOException {

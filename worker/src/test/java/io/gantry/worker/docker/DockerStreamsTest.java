@@ -8,6 +8,7 @@ import com.github.dockerjava.api.command.WaitContainerResultCallback;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.LogConfig;
 import io.gantry.common.check.Check;
+import io.gantry.common.time.Await;
 import io.gantry.worker.runtime.ContainerStreams.ExecAsk;
 import io.gantry.worker.runtime.ContainerStreams.LogsAsk;
 import io.gantry.worker.runtime.FakeEnd;
@@ -252,11 +253,13 @@ final class DockerStreamsTest {
         other.awaitStdout("ready\n"::equals);
         other.leave();
         assertThat(code.handle((exit, failure) -> failure != null || exit != 0).join()).isTrue();
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        String processes = processes(id);
-        while (processes.contains("echo ready") && System.nanoTime() < end) {
-            processes = processes(id);
-        }
+        String processes =
+                Await.seconds(10)
+                        .everyMillis(0)
+                        .value(
+                                "the command ends",
+                                () -> processes(id),
+                                all -> !all.contains("echo ready"));
         assertThat(processes).contains("sleep 1000").doesNotContain("echo ready", "sleep 777");
     }
 

@@ -12,6 +12,7 @@ import io.gantry.common.acs.AcsTask.RoleCredentials;
 import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.http.CaBundle;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.common.time.Clock;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
@@ -239,10 +240,9 @@ final class EndpointsInContainersTest {
 
     private static void awaitAnswers(Path output) throws IOException {
         Files.writeString(output.resolve("begin"), "");
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!Files.exists(output.resolve("done"))) {
-            assertThat(System.nanoTime()).as("time for answers").isLessThan(end);
-        }
+        Await.seconds(60)
+                .everyMillis(0)
+                .until("the answers", () -> Files.exists(output.resolve("done")));
     }
 
     private static JsonNode answer(Path output, String name) throws IOException {

@@ -16,6 +16,7 @@ import io.gantry.common.acs.AcsContainer.DockerConfig;
 import io.gantry.common.acs.AcsContainerBuilder;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.check.Check;
+import io.gantry.common.time.Await;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
@@ -34,9 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -50,7 +50,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class Engine implements BeforeEachCallback, AfterEachCallback {
     static final String IMAGE = "gantry-test/tools:1";
     private static final long PATIENCE_SECONDS = 30;
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final List<AgentEvent> events = new ArrayList<>();
     private final List<String> volumes = new ArrayList<>();
@@ -353,11 +352,7 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** Waits until something outside of our events holds. */
-    static void until(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(end);
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+    static void until(String what, Callable<Boolean> condition) {
+        Await.seconds(PATIENCE_SECONDS).everyMillis(20).until(what, condition);
     }
 }

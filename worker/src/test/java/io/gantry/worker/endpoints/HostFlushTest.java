@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.time.Await;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.common.traffic.BalancerConfig;
@@ -16,7 +17,6 @@ import io.gantry.worker.network.Shell;
 import io.gantry.worker.network.VpcNetworks;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,10 +78,12 @@ final class HostFlushTest {
                         "-e");
 
                 assertThat(host.run(DESCRIBE, "sh")).isNotEqualTo(before);
-                long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
-                while (!host.run(DESCRIBE, "sh").equals(before) && System.nanoTime() < deadline) {
-                    Thread.sleep(500);
-                }
+                Await.seconds(10)
+                        .everyMillis(500)
+                        .value(
+                                "the earlier state: " + before,
+                                () -> host.run(DESCRIBE, "sh"),
+                                before::equals);
                 assertThat(host.run(DESCRIBE, "sh")).isEqualTo(before);
             }
         }

@@ -3,6 +3,7 @@ package io.gantry.worker.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.common.time.VirtualTime;
 import io.gantry.worker.endpoints.http.HttpFront;
 import io.gantry.worker.endpoints.http.RateLimit;
@@ -88,19 +89,17 @@ class SharedAddressTest {
     }
 
     /** The port is free a moment after its server was closed. */
-    private void awaitTakeover(SharedAddress next) throws Exception {
-        long end = System.nanoTime() + SECONDS.toNanos();
-        while (true) {
-            time.advance(Duration.ofSeconds(2));
-            try {
-                if (heard(port, ADDRESS).equals("gantry 2")) {
-                    assertThat(next.available()).isTrue();
-                    return;
-                }
-            } catch (IOException nobody) {
-                assertThat(System.nanoTime()).isLessThan(end);
-            }
-        }
+    private void awaitTakeover(SharedAddress next) {
+        Await.atMost(SECONDS)
+                .everyMillis(0)
+                .ignoring(IOException.class)
+                .until(
+                        "the takeover",
+                        () -> {
+                            time.advance(Duration.ofSeconds(2));
+                            return heard(port, ADDRESS).equals("gantry 2");
+                        });
+        assertThat(next.available()).isTrue();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.gantry.worker.logs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.model.AwsLogsOptions;
+import io.gantry.common.time.Await;
 import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
 import io.gantry.worker.session.AccessKey;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,9 +88,9 @@ final class LogShipperTest {
         server.down = true;
         Thread.startVirtualThread(
                 () -> {
-                    while (server.refused.get() < 8) {
-                        LockSupport.parkNanos(1_000_000);
-                    }
+                    Await.seconds(120)
+                            .everyMillis(1)
+                            .until("eight refusals", () -> server.refused.get() >= 8);
                     server.down = false;
                 });
 

@@ -7,6 +7,7 @@ import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsJson;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.http.CaBundle;
+import io.gantry.common.time.Await;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
@@ -211,9 +212,9 @@ final class SecretValuesTest {
             id = ((AgentEvent.Created) events.poll(30, TimeUnit.SECONDS)).runtimeId();
             runtime.start(new AgentAction.Start(key, id));
             assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(AgentEvent.Started.class);
-            for (int i = 0; i < 3_000 && !Files.exists(directory.resolve("gate.waiting")); i++) {
-                Thread.sleep(10);
-            }
+            Await.seconds(30)
+                    .everyMillis(10)
+                    .until("the task waits", () -> Files.exists(directory.resolve("gate.waiting")));
         }
         node.on("AmazonSSM.GetParameters", 503, "{}");
 

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.IpRange;
+import io.gantry.common.time.Await;
 import io.gantry.worker.network.Impairment.Effect;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,13 +115,9 @@ class NamespaceFaultsTest {
     }
 
     private void awaitDelivery() throws IOException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-        while (ofTen("out", PEER, 80) < 10) {
-            assertThat(deadline - System.nanoTime())
-                    .as("time left for packets to arrive")
-                    .isPositive();
-            LockSupport.parkNanos(20_000_000);
-        }
+        Await.seconds(30)
+                .everyMillis(20)
+                .until("packets arrive", () -> ofTen("out", PEER, 80) >= 10);
     }
 
     private static List<IpRange> ranges(String... texts) {

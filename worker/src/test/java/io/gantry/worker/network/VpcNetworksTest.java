@@ -1,10 +1,10 @@
 package io.gantry.worker.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.model.VpcNetwork;
+import io.gantry.common.time.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ final class VpcNetworksTest {
                                     List.of(),
                                     List.of())),
                     DnsConfig.NONE);
-            await().forever().until(() -> !networks.findings().isEmpty());
+            Await.seconds(60).until("a finding", () -> !networks.findings().isEmpty());
             assertThat(networks.findings())
                     .anyMatch(
                             finding ->
@@ -37,7 +37,7 @@ final class VpcNetworksTest {
                                                             "the network of vpc-bad is not applied: "));
 
             networks.update(List.of(), DnsConfig.NONE);
-            await().forever().until(() -> networks.findings().isEmpty());
+            Await.seconds(60).until("no finding", () -> networks.findings().isEmpty());
         }
     }
 }

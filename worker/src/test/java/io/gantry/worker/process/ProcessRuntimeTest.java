@@ -7,6 +7,7 @@ import io.gantry.common.acs.AcsContainer.PortMapping;
 import io.gantry.common.acs.AcsContainerBuilder;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.check.Check;
+import io.gantry.common.time.Await;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
@@ -304,11 +305,7 @@ final class ProcessRuntimeTest {
         awaitTrue(() -> output(facts).contains(text));
     }
 
-    private static void awaitTrue(Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as("waited too long").isLessThan(end);
-            Thread.onSpinWait();
-        }
+    private static void awaitTrue(Callable<Boolean> condition) {
+        Await.seconds(10).everyMillis(0).until("the condition", condition);
     }
 }

@@ -12,6 +12,7 @@ import static io.gantry.worker.volume.TestWorker.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.time.Await;
 import io.gantry.common.volume.DesiredVolume;
 import io.gantry.common.volume.VolumeKey;
 import io.gantry.common.volume.VolumeStatus;
@@ -140,9 +141,13 @@ final class VolumesTest {
         worker.assign("b", KEY);
         var second = new FutureTask<>(() -> Files.readString(worker.mount("b").resolve("file")));
         Thread waiting = Thread.ofPlatform().start(second);
-        while (waiting.isAlive() && waiting.getState() != Thread.State.TIMED_WAITING) {
-            Thread.onSpinWait();
-        }
+        Await.seconds(120)
+                .everyMillis(0)
+                .until(
+                        "the second mount waits",
+                        () ->
+                                !waiting.isAlive()
+                                        || waiting.getState() == Thread.State.TIMED_WAITING);
         assertThat(worker.apply(volume(KEEP), AVAILABLE).taskArn()).endsWith("/a");
 
         Files.writeString(data.resolve("file"), "last words");

@@ -1,6 +1,7 @@
 package io.gantry.control.agent;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.admin.Peer;
 import io.gantry.control.config.ControlPlaneConfig;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
@@ -35,8 +35,6 @@ final class ControlNode implements AutoCloseable {
     static final String SECRET = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY";
     private static final String HOST = "127.0.0.1";
     private static final int PORTS = 3;
-    private static final long PATIENCE_NANOS = 40_000_000_000L;
-    private static final long PAUSE_NANOS = 50_000_000L;
 
     final URI url;
     final EcsClient ecs;
@@ -131,10 +129,7 @@ final class ControlNode implements AutoCloseable {
 
     /** A node that was closed while it joined the live store gives its port back only then. */
     private static void awaitFree(int base) {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
-        while (!areFree(base) && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(PAUSE_NANOS);
-        }
+        Await.seconds(40).everyMillis(50).until("the ports are free", () -> areFree(base));
     }
 
     private static boolean areFree(int base) {
@@ -150,17 +145,10 @@ final class ControlNode implements AutoCloseable {
 
     /** Also waits until the node leads. */
     void createCluster(String name) {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
-        while (true) {
-            try {
-                ecs.createCluster(request -> request.clusterName(name));
-                return;
-            } catch (EcsException early) {
-                if (System.nanoTime() > deadline) {
-                    throw early;
-                }
-            }
-        }
+        Await.seconds(40)
+                .everyMillis(0)
+                .ignoring(EcsException.class)
+                .value("a leader", () -> ecs.createCluster(request -> request.clusterName(name)));
     }
 
     @Override

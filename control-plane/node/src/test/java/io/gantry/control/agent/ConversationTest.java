@@ -2,6 +2,7 @@ package io.gantry.control.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import io.gantry.control.config.ControlPlaneConfig.Auth;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +23,6 @@ import tools.jackson.databind.json.JsonMapper;
 /** The life of a task, told by the agent that runs it. */
 class ConversationTest {
     private static final JsonMapper JSON = JsonMapper.shared();
-    private static final long PATIENCE_NANOS = 10_000_000_000L;
 
     private static Signing signing(Auth auth) {
         return auth == Auth.NONE
@@ -191,10 +191,11 @@ class ConversationTest {
 
     /** Health is acknowledged before it is committed. */
     private static void awaitHealth(Operator operator, Task task, HealthStatus expected) {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
-        while (operator.describe(task).healthStatus() != expected) {
-            assertThat(System.nanoTime()).as("time for %s", expected).isLessThan(deadline);
-        }
+        Await.seconds(10)
+                .everyMillis(0)
+                .until(
+                        "health " + expected,
+                        () -> operator.describe(task).healthStatus() == expected);
     }
 
     private static void stops(

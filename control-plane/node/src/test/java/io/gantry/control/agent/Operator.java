@@ -2,6 +2,7 @@ package io.gantry.control.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.services.ecs.EcsClient;
@@ -19,7 +20,6 @@ import software.amazon.awssdk.services.ecs.model.UlimitName;
 /** Who uses the cluster that the agent belongs to. */
 @SuppressWarnings("unchecked") // builders of the SDK take several lambdas as an array
 record Operator(EcsClient ecs, String cluster) {
-    private static final long PATIENCE_NANOS = 10_000_000_000L;
 
     /** Two containers with much of what a container can have, like the task that was recorded. */
     Task runWebapp(TaskOverride overrides) {
@@ -60,10 +60,9 @@ record Operator(EcsClient ecs, String cluster) {
 
     /** Waits until the runtime of a machine is said to feel so; that is stored in no hurry. */
     void awaitRuntime(String instance, InstanceHealthCheckState expected) {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
-        while (runtime(instance) != expected) {
-            assertThat(System.nanoTime()).as("time for %s", expected).isLessThan(deadline);
-        }
+        Await.seconds(10)
+                .everyMillis(0)
+                .until("runtime " + expected, () -> runtime(instance) == expected);
     }
 
     private InstanceHealthCheckState runtime(String instance) {

@@ -2,6 +2,7 @@ package io.gantry.control.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -11,7 +12,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,11 +84,11 @@ class StepDownTest {
 
         void awaitMore() {
             int wanted = registered.size() + MORE;
-            long deadline = System.nanoTime() + 30_000_000_000L;
-            while (registered.size() < wanted && failures.isEmpty()) {
-                assertThat(System.nanoTime()).as("requests go on").isLessThan(deadline);
-                LockSupport.parkNanos(5_000_000);
-            }
+            Await.seconds(30)
+                    .everyMillis(5)
+                    .until(
+                            "requests go on",
+                            () -> registered.size() >= wanted || !failures.isEmpty());
         }
 
         void end() throws InterruptedException {

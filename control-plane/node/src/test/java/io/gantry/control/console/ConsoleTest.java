@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.common.wire.SigV4Signer;
 import io.gantry.control.ControlPlane;
 import io.gantry.control.config.ControlPlaneConfig;
@@ -24,7 +25,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -86,12 +86,8 @@ class ConsoleTest {
         plane.close();
     }
 
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.call()) {
-            assertThat(deadline - System.nanoTime()).isPositive();
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
+    private static void await(Callable<Boolean> condition) {
+        Await.seconds(60).everyMillis(50).until("the condition", condition);
     }
 
     private static Map<String, String> keyOfNewUser(String name, String statements)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.disk.DiskException;
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ class BootstrapTest {
             GroupFiles.delete(nodes.directory(2));
             nodes.start(1);
             nodes.start(2);
-            Awaiting.until(
+            Await.THREADS.until(
                     "each has heard the other",
                     () -> nodes.node(1).isFounding() && nodes.node(2).isFounding());
             nodes.start(3);

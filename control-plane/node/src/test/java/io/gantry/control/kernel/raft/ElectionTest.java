@@ -2,6 +2,7 @@ package io.gantry.control.kernel.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.nio.file.Path;
@@ -33,10 +34,11 @@ class ElectionTest {
             long term = nodes.node(leader).stats().term();
             delay(nodes, VOTE, Duration.ofMillis(3_500));
             nodes.crash(leader);
-            Awaiting.until(
-                    "a node leads",
-                    Duration.ofMinutes(2),
-                    () -> nodes.running().stream().anyMatch(node -> node.role().leading()));
+            Await.atMost(Duration.ofMinutes(2))
+                    .everyMillis(2)
+                    .until(
+                            "a node leads",
+                            () -> nodes.running().stream().anyMatch(node -> node.role().leading()));
             MembershipTest.write(nodes.node(nodes.leader()), "after");
             assertThat(nodes.node(nodes.leader()).stats().term()).isGreaterThan(term + 1);
         }
@@ -52,7 +54,7 @@ class ElectionTest {
             Thread.sleep(1_500);
             assertThat(first).as("the delay is in effect").isNotDone();
             var _ = leader.submit(RandomCommands.createCluster("second"));
-            Awaiting.until(
+            Await.THREADS.until(
                     "both are applied on all nodes",
                     () ->
                             nodes.running().stream()
@@ -86,13 +88,13 @@ class ElectionTest {
             RaftNode leader = nodes.node(settled(nodes));
             long term = leader.stats().term();
             try (var _ = stall(leader)) {
-                Awaiting.until(
+                Await.THREADS.until(
                         "another node leads",
                         () ->
                                 nodes.running().stream()
                                         .anyMatch(n -> !n.equals(leader) && n.role().leading()));
             }
-            Awaiting.until("the old leader follows", () -> !leader.role().leading());
+            Await.THREADS.until("the old leader follows", () -> !leader.role().leading());
             assertThat(nodes.node(nodes.leader()).stats().term()).isEqualTo(term + 1);
         }
     }
@@ -103,7 +105,7 @@ class ElectionTest {
             int number = settled(nodes);
             RaftNode leader = nodes.node(number);
             nodes.numbers().stream().filter(other -> other != number).forEach(nodes::crash);
-            Awaiting.until(
+            Await.THREADS.until(
                     "it steps down",
                     () -> {
                         var _ = leader.submit(RandomCommands.createCluster("lost"));

@@ -2,6 +2,7 @@ package io.gantry.control.kernel.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ class FastFailoverTest {
             nodes.start(2, patient(nodes.config(2)));
             nodes.start(3, patient(nodes.config(3)));
             assertThat(nodes.leader()).isEqualTo(1);
-            Awaiting.until(
+            Await.THREADS.until(
                     "the others know it",
                     () -> nodes.running().stream().allMatch(n -> n.role().leader().equals("n1")));
             nodes.crash(1);
@@ -67,13 +68,13 @@ class FastFailoverTest {
                                             && !nodes.node(n).group().equals(follower))
                     .forEach(nodes::crash);
             var machine = (ReplicaStateMachine) follower.division().getStateMachine();
-            Awaiting.until(
+            Await.THREADS.until(
                     "it follows",
                     () -> follower.leader() != null && !machine.standing().deserted());
             try (var _ = ((RaftLogBase) leader.group().division().getRaftLog()).writeLock()) {
-                Awaiting.until("it finds out", () -> machine.standing().deserted());
+                Await.THREADS.until("it finds out", () -> machine.standing().deserted());
             }
-            Awaiting.until("it hears a leader again", () -> !machine.standing().deserted());
+            Await.THREADS.until("it hears a leader again", () -> !machine.standing().deserted());
         }
     }
 

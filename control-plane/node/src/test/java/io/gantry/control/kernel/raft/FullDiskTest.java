@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.disk.DiskException;
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -94,8 +95,8 @@ class FullDiskTest {
                 var nodes = disks.nodes(WATCHED)) {
             int first = nodes.leader();
             disks.of(first).leave(6 * MIB);
-            Awaiting.until("seen", () -> nodes.node(first).freeBytes() < 7 * MIB);
-            Awaiting.until("handed over", () -> !nodes.node(first).role().leading());
+            Await.THREADS.until("seen", () -> nodes.node(first).freeBytes() < 7 * MIB);
+            Await.THREADS.until("handed over", () -> !nodes.node(first).role().leading());
             int next = nodes.leader();
             assertThat(next).isNotEqualTo(first);
             assertThat(nodes.node(first).failure()).isNotDone();
@@ -136,10 +137,11 @@ class FullDiskTest {
     private static void assertKept(Nodes nodes, Load load) {
         for (RaftNode node : nodes.running()) {
             // One that was away may have much to catch up with; until then it refuses to answer.
-            Awaiting.until(
-                    "up to date",
-                    Duration.ofSeconds(30),
-                    () -> node.catchUp().handle((_, refusal) -> refusal == null).join());
+            Await.atMost(Duration.ofSeconds(30))
+                    .everyMillis(2)
+                    .until(
+                            "up to date",
+                            () -> node.catchUp().handle((_, refusal) -> refusal == null).join());
             State state = node.state();
             assertThat(load.acknowledged)
                     .allSatisfy(

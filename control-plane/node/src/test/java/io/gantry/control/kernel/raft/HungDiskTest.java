@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,7 @@ class HungDiskTest {
             var disk = new HungDisk("n" + number);
             filters.add(disk);
             try {
-                Awaiting.until(
+                Await.THREADS.until(
                         "a write is taken",
                         () ->
                                 follower.submit(RandomCommands.createCluster("after"))

@@ -3,6 +3,7 @@ package io.gantry.control.kernel.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.state.State;
@@ -60,7 +61,7 @@ class LeadershipTransferTest {
             for (int round = 0; round < 6; round++) {
                 load.await(50);
                 int next = 1 + nodes.leader() % 3;
-                Awaiting.until("n" + next + " leads", () -> leadsOrIsAsked(nodes, next));
+                Await.THREADS.until("n" + next + " leads", () -> leadsOrIsAsked(nodes, next));
             }
             load.await(50);
             assertNothingFailed(load, nodes.running());
@@ -127,7 +128,7 @@ class LeadershipTransferTest {
                     .isInstanceOf(MembershipRefused.class)
                     .hasMessage("n%d leads already", number);
             int follower = nodes.follower();
-            Awaiting.until(
+            Await.THREADS.until(
                     "the follower knows", () -> !nodes.node(follower).role().leader().isEmpty());
             assertThatThrownBy(() -> nodes.node(follower).handover().transfer("n9"))
                     .isInstanceOf(MembershipRefused.class)
@@ -151,7 +152,7 @@ class LeadershipTransferTest {
             int leader = nodes.leader();
             RaftNode left = nodes.node(leader);
             nodes.numbers().stream().filter(number -> number != leader).forEach(nodes::crash);
-            Awaiting.until("it knows no leader", () -> left.role().leader().isEmpty());
+            Await.THREADS.until("it knows no leader", () -> left.role().leader().isEmpty());
             assertThatThrownBy(() -> left.handover().transfer(null))
                     .isInstanceOf(LogUnavailable.class)
                     .hasMessageContaining("no quorum (no node leads)");

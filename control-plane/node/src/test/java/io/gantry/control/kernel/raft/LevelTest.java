@@ -3,6 +3,7 @@ package io.gantry.control.kernel.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.codec.Release;
@@ -56,7 +57,7 @@ class LevelTest {
             nodes.release(3, NEW);
             nodes.start(3);
             nodes.leader();
-            Awaiting.until("all answer", () -> commonIs(nodes.node(1), 3));
+            Await.THREADS.until("all answer", () -> commonIs(nodes.node(1), 3));
         }
     }
 
@@ -73,15 +74,15 @@ class LevelTest {
             nodes.node(1).submit(new Command.RaiseLevel(2)).get(10, TimeUnit.SECONDS);
             assertThat(old.failure().get(10, TimeUnit.SECONDS))
                     .hasMessageContaining("feature level 2, which release 1.0 (up to level 1)");
-            Awaiting.until("closed", () -> old.catchUp().isCompletedExceptionally());
+            Await.THREADS.until("closed", () -> old.catchUp().isCompletedExceptionally());
             nodes.crash(3);
             // Acknowledged is what the leader applied; a follower does so a moment later.
-            Awaiting.until("level raised", () -> nodes.node(1).state().level() == 2);
+            Await.THREADS.until("level raised", () -> nodes.node(1).state().level() == 2);
 
             // One that has seen the level, started with an older release.
             int downgraded = nodes.follower();
             Path mark = nodes.directory(downgraded).resolve("feature-level");
-            Awaiting.until("level noted", () -> Files.exists(mark));
+            Await.THREADS.until("level noted", () -> Files.exists(mark));
             nodes.crash(downgraded);
             nodes.release(downgraded, OLD);
             assertThatThrownBy(() -> nodes.start(downgraded))

@@ -1,6 +1,7 @@
 package io.gantry.control.kernel.raft;
 
 import io.gantry.common.model.Resources;
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.command.DefinitionCommand;
@@ -69,7 +70,7 @@ final class Load {
     /** Waits for {@code more} acknowledgements from now on. */
     void await(int more) {
         int wanted = acknowledged.size() + more;
-        Awaiting.until("writes go on", () -> acknowledged.size() >= wanted);
+        Await.THREADS.until("writes go on", () -> acknowledged.size() >= wanted);
     }
 
     void stop() throws InterruptedException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.disk.DiskException;
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.disk.LogCheck;
 import io.gantry.control.kernel.raft.disk.SegmentEntry;
@@ -220,11 +221,11 @@ class LogCheckTest {
                 MembershipTest.write(node, "c" + i);
             }
             int due = clusters / limits.snapshotEntries();
-            Awaiting.until(
+            Await.THREADS.until(
                     "snapshots",
                     () -> node.stats().snapshotIndex() >= due * limits.snapshotEntries() - 1);
             if (due > 1) {
-                Awaiting.until("log purged", () -> isPurged(nodes));
+                Await.THREADS.until("log purged", () -> isPurged(nodes));
             }
         }
         return group(new Nodes(directory, 1, limits).directory(1));

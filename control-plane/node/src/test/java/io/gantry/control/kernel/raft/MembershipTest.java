@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.Membership.Change;
 import io.gantry.control.kernel.raft.Membership.Node;
@@ -61,11 +62,11 @@ class MembershipTest {
             for (int i = 0; i < 400; i++) {
                 write(first, "c" + i);
             }
-            Awaiting.until("snapshot taken", () -> first.stats().snapshotIndex() > 100);
+            Await.THREADS.until("snapshot taken", () -> first.stats().snapshotIndex() > 100);
             RaftNode newcomer = nodes.start(2);
             leader(nodes).add(nodes.peer(2));
             assertThat(ended(nodes).text()).isEmpty();
-            Awaiting.until(
+            Await.THREADS.until(
                     "state restored",
                     () -> ClusterState.of(newcomer.state()).clusters().size() == 400);
             assertThat(newcomer.stats().entriesApplied()).isLessThan(400);
@@ -104,7 +105,7 @@ class MembershipTest {
         try (var nodes = Nodes.founded(directory, 3, 3, Limits.USUAL)) {
             int gone = nodes.follower();
             // It must know that it is a member before it goes.
-            Awaiting.until(
+            Await.THREADS.until(
                     "membership noted", () -> new GroupFiles(nodes.directory(gone)).isMember());
             nodes.crash(gone);
             leader(nodes).remove("n" + gone);
@@ -242,7 +243,7 @@ class MembershipTest {
             int leader = nodes.leader();
             nodes.crash(down);
             int asked = 6 - down - leader;
-            Awaiting.until(
+            Await.THREADS.until(
                     "the list is right",
                     () -> {
                         Membership.View view = nodes.node(asked).membership().view();
@@ -273,13 +274,14 @@ class MembershipTest {
 
     /** The end of the change that the leader has begun. */
     private static Change ended(Nodes nodes) {
-        Awaiting.until(
-                "the change is over",
-                Duration.ofSeconds(30),
-                () -> {
-                    Change change = leader(nodes).view().change();
-                    return change != null && change.progress() != Progress.RUNNING;
-                });
+        Await.atMost(Duration.ofSeconds(30))
+                .everyMillis(2)
+                .until(
+                        "the change is over",
+                        () -> {
+                            Change change = leader(nodes).view().change();
+                            return change != null && change.progress() != Progress.RUNNING;
+                        });
         Change change = leader(nodes).view().change();
         return Check.present(change, "the change");
     }
@@ -291,7 +293,7 @@ class MembershipTest {
     }
 
     private static void assertMembers(Nodes nodes, String... ids) {
-        Awaiting.until(
+        Await.THREADS.until(
                 "all know the members",
                 () ->
                         nodes.running().stream()

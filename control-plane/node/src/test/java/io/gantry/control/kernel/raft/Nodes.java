@@ -2,6 +2,7 @@ package io.gantry.control.kernel.raft;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.log.ApplyListener;
 import io.gantry.control.kernel.log.LogTiming;
@@ -144,7 +145,7 @@ public final class Nodes implements AutoCloseable {
         Check.present(running.remove(number), number).crash();
         // A process that dies writes no more; this one would, into the files of the next start.
         Path vote = voteUnderWay(number);
-        Awaiting.until("the vote is written", () -> !Files.isRegularFile(vote));
+        Await.THREADS.until("the vote is written", () -> !Files.isRegularFile(vote));
     }
 
     /** Where Ratis makes the file with the vote anew. */
@@ -161,7 +162,7 @@ public final class Nodes implements AutoCloseable {
     public int leader() {
         var seen = new AtomicReference<List<Integer>>();
         try {
-            Awaiting.until(
+            Await.THREADS.until(
                     "a leader is ready", () -> seen.updateAndGet(_ -> leading()).size() == 1);
         } catch (AssertionError late) {
             running.forEach((number, node) -> late.addSuppressed(standing(number, node)));

@@ -1,6 +1,7 @@
 package io.gantry.control.kernel.raft;
 
 import io.gantry.common.check.Check;
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.raft.RaftConfig.Peer;
 import java.io.BufferedReader;
@@ -159,7 +160,9 @@ final class RaftBenchmark {
     }
 
     private int leader() {
-        Awaiting.until("a leader", Duration.ofSeconds(30), () -> find(true) != 0);
+        Await.atMost(Duration.ofSeconds(30))
+                .everyMillis(2)
+                .until("a leader", () -> find(true) != 0);
         return find(true);
     }
 

@@ -3,6 +3,7 @@ package io.gantry.control.kernel.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.log.CommandLog.Committed;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.log.Replica;
@@ -177,7 +178,7 @@ class RaftNodeTest {
             nodes.leader();
             writeOneByOne(nodes.node(1), "a", 300);
             for (RaftNode node : nodes.running()) {
-                Awaiting.until("snapshot taken", () -> node.stats().snapshotIndex() > 0);
+                Await.THREADS.until("snapshot taken", () -> node.stats().snapshotIndex() > 0);
             }
             nodes.crashAll();
             nodes.startAll();
@@ -197,7 +198,7 @@ class RaftNodeTest {
             nodes.crash(away);
             RaftNode leader = nodes.node(nodes.leader());
             writeOneByOne(leader, "b", 900);
-            Awaiting.until("log purged", () -> firstLogIndex(nodes, nodes.leader()) > 100);
+            Await.THREADS.until("log purged", () -> firstLogIndex(nodes, nodes.leader()) > 100);
 
             RaftNode back = nodes.start(away);
             var restored = new AtomicBoolean();
@@ -211,7 +212,7 @@ class RaftNodeTest {
                             restored.set(true);
                         }
                     });
-            Awaiting.until("state restored", restored::get);
+            Await.THREADS.until("state restored", restored::get);
             back.catchUp().get(5, TimeUnit.SECONDS);
             assertThat(ClusterState.of(back.state()).clusters().size()).isEqualTo(901);
             create(back, "after");
@@ -263,7 +264,7 @@ class RaftNodeTest {
             int leader = nodes.leader();
             nodes.crash(nodes.follower());
             RaftNode left = nodes.node(leader);
-            Awaiting.until("the leader steps down", () -> !left.role().leading());
+            Await.THREADS.until("the leader steps down", () -> !left.role().leading());
 
             var silent = new ArrayList<Socket>();
             try {
@@ -295,7 +296,7 @@ class RaftNodeTest {
             nodes.node(next).addRoleListener(roles::add);
             create(nodes.node(first), "x");
             assertThat(nodes.node(first).handover().transfer("n" + next)).isEqualTo("n" + next);
-            Awaiting.until("new leader is ready", () -> nodes.node(next).role().leading());
+            Await.THREADS.until("new leader is ready", () -> nodes.node(next).role().leading());
             assertThat(roles).anyMatch(role -> role.leading() && role.leader().equals("n" + next));
             assertThat(nodes.node(first).role().leading()).isFalse();
 
@@ -325,7 +326,7 @@ class RaftNodeTest {
                     });
             create(node, "a");
             create(node, "b");
-            Awaiting.until("two calls", () -> calls.get() == 2);
+            Await.THREADS.until("two calls", () -> calls.get() == 2);
             assertThat(visible).containsExactly(1L, 2L);
         }
     }
@@ -348,7 +349,7 @@ class RaftNodeTest {
             var lost = node.submit(RandomCommands.createCluster("a"));
             assertThat(node.failure().get(5, TimeUnit.SECONDS)).hasMessage("a bug");
             assertUnavailable(lost);
-            Awaiting.until("closed", () -> node.catchUp().isCompletedExceptionally());
+            Await.THREADS.until("closed", () -> node.catchUp().isCompletedExceptionally());
         }
     }
 

@@ -3,6 +3,7 @@ package io.gantry.control.kernel.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.transport.ChannelTls;
 import io.gantry.control.kernel.raft.transport.PeerConnections;
@@ -89,7 +90,7 @@ class RaftTlsTest {
             RaftNode before = nodes.node(killed);
             nodes.crash(killed);
             long last = before.appliedIndex() + 10;
-            Awaiting.until(
+            Await.THREADS.until(
                     "the others purge what it lacks",
                     () ->
                             nodes.numbers().stream()
@@ -97,7 +98,7 @@ class RaftTlsTest {
             load.stop();
             RaftNode back = nodes.start(killed);
             long applied = nodes.node(nodes.leader()).appliedIndex();
-            Awaiting.until("it has caught up", () -> back.appliedIndex() >= applied);
+            Await.THREADS.until("it has caught up", () -> back.appliedIndex() >= applied);
             assertAppliedOnce(nodes, load);
         }
     }

@@ -3,6 +3,7 @@ package io.gantry.control.kernel.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.raft.Membership.Progress;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -45,7 +46,8 @@ class RecoveryTest {
             // The others of the old group are a group of their own, which does not mix.
             nodes.start(2);
             nodes.start(3);
-            Awaiting.until("they lead themselves", () -> !nodes.node(2).role().leader().isEmpty());
+            Await.THREADS.until(
+                    "they lead themselves", () -> !nodes.node(2).role().leader().isEmpty());
             assertThat(nodes.node(2).role().leader()).isNotEqualTo("n1");
             assertThat(survivor.role().leading()).isTrue();
             nodes.crash(2);
@@ -53,7 +55,7 @@ class RecoveryTest {
 
             RaftNode newcomer = nodes.join(4, group);
             survivor.membership().add(nodes.peer(4));
-            Awaiting.until(
+            Await.THREADS.until(
                     "added",
                     () -> {
                         var change = survivor.membership().view().change();
@@ -71,7 +73,7 @@ class RecoveryTest {
             for (int i = 0; i < 250; i++) {
                 MembershipTest.write(node, "c" + i);
             }
-            Awaiting.until("snapshot taken", () -> node.stats().snapshotIndex() > 100);
+            Await.THREADS.until("snapshot taken", () -> node.stats().snapshotIndex() > 100);
             nodes.crashAll();
             recover(nodes, 1, 250);
             nodes.start(1);

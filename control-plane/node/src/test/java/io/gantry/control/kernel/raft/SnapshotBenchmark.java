@@ -3,6 +3,7 @@ package io.gantry.control.kernel.raft;
 import io.gantry.common.model.IdSource;
 import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
+import io.gantry.common.time.Await;
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.state.Command;
@@ -97,7 +98,7 @@ final class SnapshotBenchmark {
                 break;
             }
         }
-        Awaiting.until("a snapshot", () -> node.stats().snapshot().index() > before);
+        Await.THREADS.until("a snapshot", () -> node.stats().snapshot().index() > before);
         System.out.printf(
                 "taken by itself in %,d ms; %s%n", node.stats().snapshot().tookMillis(), stall());
     }
@@ -124,10 +125,11 @@ final class SnapshotBenchmark {
     }
 
     private static void up(RaftNode node) {
-        Awaiting.until(
-                "caught up",
-                Duration.ofMinutes(2),
-                () -> node.catchUp().handle((nothing, late) -> late == null).join());
+        Await.atMost(Duration.ofMinutes(2))
+                .everyMillis(2)
+                .until(
+                        "caught up",
+                        () -> node.catchUp().handle((nothing, late) -> late == null).join());
     }
 
     private static void save(RaftNode node, Path file) throws Exception {
@@ -154,7 +156,7 @@ final class SnapshotBenchmark {
 
     private static void pause(long millis) {
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        Awaiting.until("a while", () -> System.nanoTime() - until > 0);
+        Await.THREADS.until("a while", () -> System.nanoTime() - until > 0);
     }
 
     private static long millisSince(long began) {

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.state.Command;
@@ -62,10 +63,13 @@ class StalledThreadsTest {
             long last = node.stats().term() + TERMS;
             var load = new Load(nodes, 3);
             try {
-                Awaiting.until(
-                        "leaders change",
-                        PATIENCE,
-                        () -> node.stats().term() >= last || load.acknowledged.size() >= WRITES);
+                Await.atMost(PATIENCE)
+                        .everyMillis(2)
+                        .until(
+                                "leaders change",
+                                () ->
+                                        node.stats().term() >= last
+                                                || load.acknowledged.size() >= WRITES);
                 filters.remove(stalls);
                 load.await(10);
             } finally {
@@ -79,10 +83,11 @@ class StalledThreadsTest {
     }
 
     private static void commit(RaftNode node, Command command) {
-        Awaiting.until(
-                "a write is taken",
-                PATIENCE,
-                () -> node.submit(command).handle((_, failure) -> failure == null).join());
+        Await.atMost(PATIENCE)
+                .everyMillis(2)
+                .until(
+                        "a write is taken",
+                        () -> node.submit(command).handle((_, failure) -> failure == null).join());
     }
 
     private static final class Stalls extends TurboFilter {

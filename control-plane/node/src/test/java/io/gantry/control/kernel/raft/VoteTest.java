@@ -2,6 +2,7 @@ package io.gantry.control.kernel.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.disk.VoteFile;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -26,7 +27,7 @@ class VoteTest {
                 Files.createDirectory(nodes.voteUnderWay(number));
             }
             nodes.crash(leader);
-            Awaiting.until(
+            Await.THREADS.until(
                     "one gives up",
                     () -> nodes.running().stream().anyMatch(node -> node.failure().isDone()));
             assertThat(nodes.running()).noneMatch(node -> node.role().leading());

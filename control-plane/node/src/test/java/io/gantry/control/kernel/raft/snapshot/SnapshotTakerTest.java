@@ -2,7 +2,7 @@ package io.gantry.control.kernel.raft.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gantry.control.kernel.raft.Awaiting;
+import io.gantry.common.time.Await;
 import io.gantry.control.kernel.raft.Nodes;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.RaftNode;
@@ -38,7 +38,7 @@ class SnapshotTakerTest {
             nodes.leader();
             write(node, 30);
             // Ratis asks after each entry, so there has to be one more.
-            Awaiting.until(
+            Await.THREADS.until(
                     "a snapshot is taken",
                     () -> {
                         node.submit(RandomCommands.createCluster("more")).join();

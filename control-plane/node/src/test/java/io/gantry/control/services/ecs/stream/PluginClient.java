@@ -1,19 +1,17 @@
 package io.gantry.control.services.ecs.stream;
 
+import io.gantry.common.time.Await;
 import io.gantry.control.services.ecs.api.task.CommandSessions.Ticket;
 import io.gantry.control.services.ecs.exec.Plugin;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.WebSocket;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketConnectOptions;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** Amazon's plugin with its connection, which may break and be made anew. */
 final class PluginClient {
-    private static final long PATIENCE_NANOS = 10_000_000_000L;
-    private static final long STEP_NANOS = 5_000_000;
 
     final Plugin plugin;
     private final WebSocketClient sockets;
@@ -77,13 +75,7 @@ final class PluginClient {
         return String.valueOf(plugin.lastWord());
     }
 
-    static void await(String what, BooleanSupplier seen) {
-        long end = System.nanoTime() + PATIENCE_NANOS;
-        while (!seen.getAsBoolean()) {
-            if (System.nanoTime() > end) {
-                throw new AssertionError("not seen: " + what);
-            }
-            LockSupport.parkNanos(STEP_NANOS);
-        }
+    static void await(String what, Callable<Boolean> seen) {
+        Await.seconds(10).everyMillis(5).until(what, seen);
     }
 }
