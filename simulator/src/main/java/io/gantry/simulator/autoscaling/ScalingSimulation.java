@@ -61,7 +61,7 @@ public final class ScalingSimulation {
                         true,
                         Timing.FAST);
         tasks.addAll(Collections.nCopies(min, 0));
-        history = TaskHistory.begin(new TaskHistory.Entry(0, min, min), last);
+        history = TaskHistory.begin(new TaskHistory.Entry(0, min, min), List.of(), last);
     }
 
     /** Throws {@link Broken} if an invariant does not hold. */
@@ -98,7 +98,10 @@ public final class ScalingSimulation {
         }
         var counts = new TaskHistory.Entry(now, serving, tasks.size());
         boolean newLeader = second % PHASE_SECONDS > 20 && random.nextInt(600) == 0;
-        history = newLeader ? TaskHistory.begin(counts, last) : history.plus(counts);
+        history =
+                newLeader
+                        ? TaskHistory.begin(counts, servingSinceMillis(second), last)
+                        : history.plus(counts);
         var situation =
                 new Situation(
                         now,
@@ -126,6 +129,13 @@ public final class ScalingSimulation {
             }
             tasks.subList(decided.count(), tasks.size()).clear();
         }
+    }
+
+    private List<Long> servingSinceMillis(int second) {
+        return tasks.stream()
+                .filter(since -> since <= second)
+                .map(since -> ORIGIN_MILLIS + 1_000L * since)
+                .toList();
     }
 
     /** Validates against the true load, which the decision never sees. */

@@ -8,6 +8,12 @@ import org.junit.jupiter.api.Test;
 final class ScalingSimulationTest {
     @Test
     @Tag("default")
+    void aNewLeaderDoesNotOvershootAfterSeveralScaleOuts() {
+        assertThatCode(new ScalingSimulation(1_798_448_291L)::run).doesNotThrowAnyException();
+    }
+
+    @Test
+    @Tag("default")
     @Tag("simulation")
     void theInvariantsHold() {
         long first = Long.getLong("gantry.seed", 1);

@@ -31,6 +31,12 @@ import software.amazon.awssdk.services.applicationautoscaling.model.ScalingPolic
 
 /** Finds the next command for one scalable target. It keeps only what a new leader can rebuild. */
 final class ServiceScaler {
+    /**
+     * How long a started task is assumed to need for its targets to become healthy, which is not
+     * stored.
+     */
+    private static final long TARGET_WARMUP_MILLIS = 180_000;
+
     private record Version(String policyId, long version, Timing timing) {}
 
     private final MetricReader reader;
@@ -117,7 +123,7 @@ final class ServiceScaler {
                         running.size());
         TaskHistory tasks =
                 history == null
-                        ? TaskHistory.begin(counts, row.model().last())
+                        ? TaskHistory.begin(counts, servingSinceMillis(running), row.model().last())
                         : history.plus(counts);
         history = tasks;
         ScalableTarget target = row.model().target();
@@ -134,6 +140,16 @@ final class ServiceScaler {
                 traffic(state, row.id()),
                 tasks,
                 row.model().last());
+    }
+
+    private static List<Long> servingSinceMillis(List<Task> running) {
+        return running.stream()
+                .filter(ServiceScaler::serves)
+                .map(
+                        task ->
+                                task.times().startedAt()
+                                        + (task.targets() == null ? 0 : TARGET_WARMUP_MILLIS))
+                .toList();
     }
 
     private static boolean serves(Task task) {

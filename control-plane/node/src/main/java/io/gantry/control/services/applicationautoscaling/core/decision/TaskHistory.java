@@ -1,5 +1,6 @@
 package io.gantry.control.services.applicationautoscaling.core.decision;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -16,17 +17,27 @@ public record TaskHistory(List<TaskHistory.Entry> entries) {
      */
     public record Entry(long sinceMillis, int serving, int running) {}
 
-    /** The history of a new leader, which knows only the last change. */
-    public static TaskHistory begin(Entry now, Change last) {
-        if (!last.isWithin(180, now.sinceMillis())) {
-            return new TaskHistory(List.of(now));
+    /**
+     * The history of a new leader. The last change does not tell how many tasks served before a
+     * scale-out, since those of earlier ones may still have been starting.
+     *
+     * @param servingSinceMillis for each task that serves, the latest time at which it can have
+     *     begun to
+     */
+    public static TaskHistory begin(Entry now, List<Long> servingSinceMillis, Change last) {
+        var entries = new ArrayList<Entry>();
+        boolean recent = last.isWithin(180, now.sinceMillis());
+        int running = recent ? Math.max(now.running(), last.from()) : now.running();
+        if (last.isScaleOut()) {
+            entries.add(new Entry(0, 0, running));
+            for (long since : servingSinceMillis.stream().sorted().toList()) {
+                entries.add(new Entry(Math.min(since, now.sinceMillis()), entries.size(), running));
+            }
+        } else if (recent) {
+            entries.add(new Entry(0, Math.min(now.serving(), last.from()), running));
         }
-        var before =
-                new Entry(
-                        0,
-                        Math.min(now.serving(), last.from()),
-                        Math.max(now.running(), last.from()));
-        return new TaskHistory(List.of(before, now));
+        entries.add(now);
+        return new TaskHistory(List.copyOf(entries));
     }
 
     public TaskHistory plus(Entry next) {
