@@ -67,7 +67,7 @@ final class ContainerMaker {
             EngineKind kind,
             DockerFirelens firelens,
             Info engine) {
-        fargate = new FargatePlan(new OpenFilesLimit(pauses), engine);
+        fargate = new FargatePlan(new OpenFilesLimit(pauses), kind, engine);
         selinux = SelinuxLabels.areUsedBy(engine);
         this.firelens = firelens;
         this.kind = kind;

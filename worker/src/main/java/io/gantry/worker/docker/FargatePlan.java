@@ -14,9 +14,10 @@ final class FargatePlan {
     private final OpenFilesLimit openFiles;
     private final boolean logsToFiles;
 
-    FargatePlan(OpenFilesLimit openFiles, Info engine) {
+    FargatePlan(OpenFilesLimit openFiles, EngineKind kind, Info engine) {
         this.openFiles = openFiles;
-        logsToFiles = "json-file".equals(engine.getLoggingDriver());
+        // Podman does not report its default driver, which can be a file without a limit.
+        logsToFiles = kind == EngineKind.PODMAN || "json-file".equals(engine.getLoggingDriver());
     }
 
     /** What the definition has set in {@code host} stays. */

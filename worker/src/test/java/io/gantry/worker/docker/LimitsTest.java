@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A container reads its own limits. */
 @Tag("docker")
@@ -180,9 +182,13 @@ final class LimitsTest {
         assertThat(engine.inspect(id).getHostConfig().getMemorySwap()).isIn(512 * MIB, -1L);
     }
 
-    @Test
-    void theLogOfAFargateTaskIsBounded() throws Exception {
-        AcsContainer container = shell("web", "yes $(printf %08000d 0) | head -n 40000").build();
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "{\"LogConfig\":{\"Type\":\"awslogs\"}}"})
+    void theLogOfAFargateTaskIsBounded(String logging) throws Exception {
+        AcsContainer container =
+                shell("web", "yes $(printf %08000d 0) | head -n 40000")
+                        .dockerConfig(hostConfig(logging))
+                        .build();
         AcsTask task = engine.task(container).launchType("FARGATE").build();
         String id = engine.start(task, container).runtimeId();
         assertThat(engine.exited(container).exit().code()).isZero();
