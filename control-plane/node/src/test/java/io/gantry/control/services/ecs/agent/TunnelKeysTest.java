@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.model.VpcNetwork;
@@ -120,9 +121,7 @@ final class TunnelKeysTest implements Outbound {
         assertThat(keysAt(PEER)).containsExactlyInAnyOrder("bb", "bb", "cc");
     }
 
-    @Test
-    void aNewKeyIsSent() {
-        encrypt(true);
+    private void registerPeerAgain(String key) {
         var instance =
                 ecs.describeContainerInstances(r -> r.containerInstances(peer.toString()))
                         .containerInstances()
@@ -135,8 +134,38 @@ final class TunnelKeysTest implements Outbound {
                                 .attributes(
                                         a -> a.name(VpcNetwork.MODE_ATTRIBUTE).value("enforced"),
                                         a -> a.name(VpcNetwork.TUNNEL_ATTRIBUTE).value(PEER),
-                                        a -> a.name(VpcNetwork.KEY_ATTRIBUTE).value("dd")));
+                                        a -> a.name(VpcNetwork.KEY_ATTRIBUTE).value(key)));
         settle();
+    }
+
+    @Test
+    void theKeyOfAnotherWorkerIsRejectedUntilThatIsDeregistered() {
+        encrypt(true);
+        assertThatThrownBy(() -> connect("192.0.2.3:8703", "bb"))
+                .hasMessageContaining("wireguard.key");
+        assertThatThrownBy(() -> registerPeerAgain("aa")).hasMessageContaining("wireguard.key");
+        registerPeerAgain("bb");
+        assertThat(keysAt(OWN)).containsOnly("aa");
+        assertThat(keysAt(PEER)).containsOnly("bb");
+
+        ecs.deregisterContainerInstance(r -> r.containerInstance(peer.toString()).force(true));
+        startTask(connect("192.0.2.3:8703", "bb"));
+        assertThat(keysAt("192.0.2.3:8703")).containsOnly("bb");
+    }
+
+    @Test
+    void theKeyOfAWorkerInAnotherAccountIsRejected() {
+        EcsClient other = node.client(EcsClient.builder(), TestNode.REGION, "210987654321");
+        other.createCluster(r -> r.clusterName("default"));
+        assertThatThrownBy(
+                        () -> fixture.connectWorker(other, Map.of(VpcNetwork.KEY_ATTRIBUTE, "bb")))
+                .hasMessageContaining("wireguard.key");
+    }
+
+    @Test
+    void aNewKeyIsSent() {
+        encrypt(true);
+        registerPeerAgain("dd");
 
         assertThat(keysAt(PEER)).contains("dd").containsOnly("dd");
     }

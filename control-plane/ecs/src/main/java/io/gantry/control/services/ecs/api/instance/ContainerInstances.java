@@ -18,6 +18,7 @@ import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import io.gantry.control.services.ecs.core.query.Query;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.GantryTag;
+import io.gantry.control.services.ecs.core.state.TunnelKeyClaims;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +67,9 @@ public final class ContainerInstances {
         var attributes = new TreeMap<>(registration.attributes());
         if (key != null) {
             attributes.putIfAbsent(Worker.NAME_ATTRIBUTE, key.name());
+        }
+        if (TunnelKeyClaims.isHeldElsewhere(context.replica().state(), state.state(), attributes)) {
+            throw ApiErrors.invalid(TunnelKeyClaims.TAKEN_MESSAGE);
         }
         var command =
                 new InstanceCommand.RegisterWorker(

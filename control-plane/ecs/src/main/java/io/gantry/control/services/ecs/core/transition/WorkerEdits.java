@@ -18,14 +18,17 @@ import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskOf;
+import io.gantry.control.services.ecs.core.state.TunnelKeyClaims;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.core.state.WorkerRegistration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Changes to container instances. */
 final class WorkerEdits {
+    private static final int UNIQUE_TUNNEL_KEY_LEVEL = 3;
     private static final long INACTIVE_KEPT_MILLIS = 60L * 60 * 1000;
 
     /** A lost worker that returns stops its service tasks only if its row says to. */
@@ -41,8 +44,24 @@ final class WorkerEdits {
         if (edit.activeCluster(register.cluster()) == null) {
             return Transaction.noCluster();
         }
+        if (edit.tx.level() >= UNIQUE_TUNNEL_KEY_LEVEL && claimsKeyOfAnother(register)) {
+            return Transaction.refused(Cause.INVALID_PARAMETER, TunnelKeyClaims.TAKEN_MESSAGE);
+        }
         HostAccessMigration.run(edit.tx, register.attributes());
         return register.again() ? registerAgain(register) : registerNew(register);
+    }
+
+    private boolean claimsKeyOfAnother(RegisterWorker register) {
+        List<Worker> holders = TunnelKeyClaims.holders(edit.tx.before(), register.attributes());
+        if (holders.isEmpty()) {
+            return false;
+        }
+        Worker twin =
+                register.again()
+                        ? null
+                        : registeredWith(register.cluster(), register.clientToken());
+        WorkerId claimant = twin == null ? register.worker() : twin.id();
+        return holders.stream().noneMatch(holder -> holder.id().equals(claimant));
     }
 
     private Reply registerAgain(RegisterWorker register) {
