@@ -4,11 +4,16 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.gantry.common.acs.AcsContainer;
+import io.gantry.common.acs.AcsTask;
 import io.gantry.common.time.Await;
+import io.vertx.core.http.ServerWebSocket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A whole worker whose data directory is a small file system. */
 final class FullDiskTest {
@@ -31,6 +36,39 @@ final class FullDiskTest {
 
             run("rm -r \"$0/many\"");
             awaitStatus(node, "\"OK\"");
+        } finally {
+            run("umount -l \"$0\"");
+        }
+    }
+
+    @Test
+    void aTaskIsStoppedOnAFullDisk() throws Exception {
+        assumeTrue(
+                "root".equals(System.getProperty("user.name")), "only root can mount a small disk");
+        String arn = "arn:aws:ecs:us-east-1:1:task/demo/t1";
+        // Its records are longer than the rest of a page.
+        AcsContainer web =
+                AcsContainer.of("web", "host")
+                        .command(List.of("sleep", "60"))
+                        .environment(Map.of("LONG", "x".repeat(10_000)))
+                        .build();
+        run("mount -t tmpfs -o size=32m tmpfs \"$0\"");
+        try (FakeNode node = new FakeNode();
+                WorkerAgent _ = worker(node)) {
+            ServerWebSocket socket = node.connection();
+            WorkerAgentTest.send(
+                    socket, 1, AcsTask.run(arn, "web", "1").containers(List.of(web)).build());
+            assertThat(node.report().path("status").asString()).isEqualTo("RUNNING");
+            run("! cat /dev/zero >\"$0/filler\"");
+
+            WorkerAgentTest.send(socket, 2, AcsTask.stop(arn));
+
+            JsonNode report = node.report();
+            while (!report.path("status").asString().equals("STOPPED")) {
+                report = node.report();
+            }
+            assertThat(ProcessHandle.current().descendants())
+                    .noneMatch(each -> each.info().commandLine().orElse("").endsWith("sleep 60"));
         } finally {
             run("umount -l \"$0\"");
         }

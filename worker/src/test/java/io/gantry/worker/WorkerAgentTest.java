@@ -58,7 +58,7 @@ final class WorkerAgentTest {
         return WorkerAgent.start(WorkerConfig.from(settings::get));
     }
 
-    private static void send(ServerWebSocket socket, long sequence, AcsTask task) {
+    static void send(ServerWebSocket socket, long sequence, AcsTask task) {
         socket.writeTextMessage(
                 AcsCodec.encode(
                         new AcsMessage.PayloadMessage(

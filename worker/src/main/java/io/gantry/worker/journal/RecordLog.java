@@ -1,6 +1,7 @@
 package io.gantry.worker.journal;
 
 import io.gantry.common.disk.DirectoryCheck;
+import io.gantry.worker.linux.Syscalls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,15 +24,20 @@ import org.slf4j.LoggerFactory;
 final class RecordLog implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RecordLog.class);
     private static final int CHECKSUM_DIGITS = 8;
+    private static final boolean LINUX = System.getProperty("os.name").equals("Linux");
+    private static final long RESERVE_BYTES = 16L << 20;
+    private static final long MIN_RESERVE_BYTES = 15L << 20;
 
     private final Path file;
     private FileChannel channel;
     private long length;
+    private long allocatedBytes;
 
     private RecordLog(Path file, FileChannel channel, long length) {
         this.file = file;
         this.channel = channel;
         this.length = length;
+        reserve();
     }
 
     /** What a log held when it was opened. */
@@ -92,9 +98,24 @@ final class RecordLog implements AutoCloseable {
             throw failure;
         }
         length += bytes.length;
+        reserve();
+    }
+
+    /** Allocates space past the end, so that tasks can still be stopped once the disk is full. */
+    private void reserve() {
+        if (!LINUX || length == 0 || allocatedBytes - length >= MIN_RESERVE_BYTES) {
+            return;
+        }
+        try {
+            Syscalls.preallocate(file, length, RESERVE_BYTES);
+            allocatedBytes = length + RESERVE_BYTES;
+        } catch (IOException fullOrUnsupported) {
+            log.atDebug().setCause(fullOrUnsupported).log("no space reserved for the journal");
+        }
     }
 
     private void undo(IOException failure) {
+        allocatedBytes = 0;
         try {
             channel.truncate(length);
         } catch (IOException also) {
@@ -123,6 +144,8 @@ final class RecordLog implements AutoCloseable {
         channel.close();
         channel = next;
         length = bytes.length;
+        allocatedBytes = 0;
+        reserve();
         DirectoryCheck.syncParent(file);
     }
 

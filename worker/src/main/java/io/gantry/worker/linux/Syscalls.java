@@ -31,6 +31,8 @@ public final class Syscalls {
     private static final int O_NOFOLLOW = ARM ? 0x8000 : 0x2_0000;
     private static final int O_CLOEXEC = 0x8_0000;
     private static final int O_PATH = 0x20_0000;
+    private static final int O_WRONLY = 1;
+    private static final int FALLOC_FL_KEEP_SIZE = 1;
     private static final long MS_BIND = 0x1000;
     private static final int MNT_DETACH = 2;
     private static final short AF_INET = 2;
@@ -44,6 +46,8 @@ public final class Syscalls {
             function("mount", ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
     private static final MethodHandle UMOUNT = function("umount2", ADDRESS, JAVA_INT);
     private static final MethodHandle STATVFS = function("statvfs", ADDRESS, ADDRESS);
+    private static final MethodHandle FALLOCATE =
+            function("fallocate", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
     private static final MethodHandle GETEUID = function("geteuid");
     private static final MethodHandle SOCKET = function("socket", JAVA_INT, JAVA_INT, JAVA_INT);
     private static final MethodHandle BIND = function("bind", JAVA_INT, ADDRESS, JAVA_INT);
@@ -87,6 +91,16 @@ public final class Syscalls {
             if (failure.errno != EEXIST) {
                 throw failure;
             }
+        }
+    }
+
+    /** Allocates disk space for a range of a file, without changing its size. */
+    public static void preallocate(Path file, long offset, long bytes) throws ErrnoException {
+        int descriptor = call(OPEN, file.toString(), O_WRONLY | O_CLOEXEC);
+        try {
+            call(FALLOCATE, descriptor, FALLOC_FL_KEEP_SIZE, offset, bytes);
+        } finally {
+            close(descriptor);
         }
     }
 
