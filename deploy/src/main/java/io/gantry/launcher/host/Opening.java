@@ -27,7 +27,8 @@ record Opening(
     /** Writes addresses as ufw prints them. */
     Opening {
         from = normalize(from);
-        to = normalize(to);
+        // A listener on 0.0.0.0 has every address; as a source, that is just one.
+        to = to.equals("0.0.0.0") ? "" : normalize(to);
     }
 
     private static String normalize(String range) {
@@ -35,9 +36,7 @@ record Opening(
         if (network == null) {
             return range;
         }
-        return network.first() == 0 && network.prefix() % 32 == 0
-                ? ""
-                : network.toString().replaceFirst("/32$", "");
+        return network.prefix() == 0 ? "" : network.toString().replaceFirst("/32$", "");
     }
 
     /**

@@ -103,6 +103,15 @@ class FirewallTest {
         assertThat(commands).isEmpty();
     }
 
+    @Test
+    void theSourceAddressZeroDoesNotAdmitEveryAddress() {
+        ufw("").admit("n", Opening.ofNode(8700, List.of("0.0.0.0/32"), List.of()));
+        assertThat(commands)
+                .containsExactly(
+                        "allow 8700/tcp comment n",
+                        "allow from 0.0.0.0 to any port 8701:8702 proto tcp comment n");
+    }
+
     private String join(Path root, String... options) throws IOException {
         var changes = CommandLine.populateCommand(new HostChangeOptions(), options);
         changes.validate();
