@@ -280,7 +280,7 @@ public final class Leftovers {
     /** Processes with one of these streams in the files of a worker's tasks. */
     private List<ProcessId> writing(int... streams) {
         List<Path> directories =
-                workers.stream().map(each -> each.data().resolve("processes")).toList();
+                workers.stream().map(each -> realPath(each.data().resolve("processes"))).toList();
         var found = new ArrayList<ProcessId>();
         for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
             for (int stream : streams) {
@@ -294,6 +294,15 @@ public final class Leftovers {
             }
         }
         return found;
+    }
+
+    /** As the kernel names open files. */
+    private static Path realPath(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException absent) {
+            return path;
+        }
     }
 
     private static @Nullable Path target(long pid, int stream) {
