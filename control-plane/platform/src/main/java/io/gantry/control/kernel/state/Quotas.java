@@ -21,9 +21,9 @@ public final class Quotas {
     /** The pairs of account and region in the installation. */
     public static final String ACCOUNT_REGIONS = "accountRegions";
 
-    private static final int DEFAULT_REGIONS = 50;
-    private static final int DEFAULT_ACCOUNT_REGIONS = 2_000;
-    private static final String LIMIT_EXCEEDED = "LimitExceededException";
+    static final int DEFAULT_REGIONS = 50;
+    static final int DEFAULT_ACCOUNT_REGIONS = 2_000;
+    static final String LIMIT_EXCEEDED = "LimitExceededException";
 
     /** The default maximum of a table's rows in one account and region. */
     public record Quota(Table<?, ?> table, int defaultMax, String errorCode) {}
