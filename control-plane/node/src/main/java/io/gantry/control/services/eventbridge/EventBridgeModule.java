@@ -1,14 +1,12 @@
 package io.gantry.control.services.eventbridge;
 
-import io.gantry.common.wire.Api;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.eventbridge.api.EventBridgeApi;
-import io.gantry.control.services.eventbridge.api.EventPermissions;
 import io.gantry.control.services.eventbridge.controller.EcsEventSource;
 import io.gantry.control.services.eventbridge.controller.EventRouter;
 import io.gantry.control.services.eventbridge.controller.InvocationLoop;
@@ -34,13 +32,8 @@ public final class EventBridgeModule implements ServiceModule {
     }
 
     @Override
-    public List<Api> apis() {
+    public List<ServiceApi> services() {
         return List.of(EventBridgeApi.of(node, router, new TargetValidator(invoker.functions())));
-    }
-
-    @Override
-    public Permissions permissions() {
-        return EventPermissions.declare();
     }
 
     @Override

@@ -1,23 +1,24 @@
 package io.gantry.control.services.eventbridge.api;
 
+import static io.gantry.control.aws.ErrorType.VALIDATION;
+import static io.gantry.control.services.eventbridge.api.EventBridgeApi.PAGING;
 import static io.gantry.control.services.eventbridge.core.EventBridgeState.BUSES;
 import static io.gantry.control.services.eventbridge.core.EventBridgeState.DEFAULT_BUS;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.AccountRegion;
 import java.time.Instant;
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.eventbridge.model.CreateEventBusRequest;
 import software.amazon.awssdk.services.eventbridge.model.CreateEventBusResponse;
 import software.amazon.awssdk.services.eventbridge.model.DeleteEventBusRequest;
-import software.amazon.awssdk.services.eventbridge.model.DeleteEventBusResponse;
 import software.amazon.awssdk.services.eventbridge.model.DescribeEventBusRequest;
 import software.amazon.awssdk.services.eventbridge.model.DescribeEventBusResponse;
 import software.amazon.awssdk.services.eventbridge.model.EventBus;
@@ -28,33 +29,46 @@ import software.amazon.awssdk.services.eventbridge.model.UpdateEventBusResponse;
 
 /** Serves event buses. */
 final class BusApi {
+    static final ApiResource<EventBus> BUS =
+            ApiResource.of(BUSES, "events:event-bus", "event-bus/")
+                    .namedBy(request -> busIn(request, "Name"))
+                    .tags(EventBridgeApi.TAGS)
+                    .implicit(DEFAULT_BUS, region -> named(region, DEFAULT_BUS).build());
+
     private BusApi() {}
 
-    static void serve(Operations operations) {
-        operations
-                .writes(CreateEventBusRequest.class, BusApi::create)
-                .writes(UpdateEventBusRequest.class, BusApi::update)
-                .writes(DeleteEventBusRequest.class, BusApi::delete)
-                .reads(
-                        DescribeEventBusRequest.class,
-                        (context, request) ->
-                                ModelCopy.into(
-                                                DescribeEventBusResponse.builder(),
-                                                get(context, request.name()).model())
-                                        .build())
-                .reads(ListEventBusesRequest.class, BusApi::list);
+    static void declare(ServiceApi service) {
+        service.write(CreateEventBusRequest.class, BusApi::create)
+                .creates(BUS)
+                .rejects("EventSourceName", "KmsKeyIdentifier")
+                .withoutEffect("DeadLetterConfig", "LogConfig");
+        service.write(UpdateEventBusRequest.class, BusApi::update)
+                .on(BUS)
+                .rejects("KmsKeyIdentifier")
+                .withoutEffect("DeadLetterConfig", "LogConfig");
+        service.writeVoid(DeleteEventBusRequest.class, BusApi::delete).on(BUS);
+        service.read(DescribeEventBusRequest.class, BusApi::describe).on(BUS);
+        service.read(ListEventBusesRequest.class, BusApi::list);
     }
 
-    /** The default bus need not be stored. */
-    static Resource<EventBus> get(RequestContext context, @Nullable String bus) {
-        String name = EventRequests.existingBus(context, bus);
-        return Objects.requireNonNullElseGet(
-                context.resources(BUSES).find(name),
-                () -> Resource.of(name, named(context, name).build()));
+    /** The name or ARN in a member; the default bus if it is not set. */
+    static String busIn(SdkPojo request, String member) {
+        String bus = RequestMembers.text(request, member);
+        return bus.isEmpty() ? DEFAULT_BUS : bus;
     }
 
-    private static EventBus.Builder named(RequestContext context, String name) {
-        return EventBus.builder().name(name).arn(context.arn("events", "event-bus/" + name));
+    /** The name of the existing bus that a request about rules refers to. */
+    static String existingBus(RequestContext context, SdkPojo request) {
+        return BUS.get(context.scope(), busIn(request, "EventBusName")).id();
+    }
+
+    private static SdkPojo describe(RequestContext context, DescribeEventBusRequest request) {
+        EventBus bus = BUS.get(context, request).model();
+        return ModelCopy.into(DescribeEventBusResponse.builder(), bus).build();
+    }
+
+    private static EventBus.Builder named(AccountRegion region, String name) {
+        return EventBus.builder().name(name).arn(BUS.arn(region, name));
     }
 
     private static SdkPojo create(RequestContext context, CreateEventBusRequest request) {
@@ -63,19 +77,18 @@ final class BusApi {
             throw AwsErrors.of(
                     "ResourceAlreadyExistsException", "Event bus default already exists.");
         }
-        EventRequests.require(
-                !name.contains("/") && request.eventSourceName() == null,
+        VALIDATION.unless(
+                !name.contains("/"),
                 "Partner event buses are not supported, and other names must not contain '/'.");
-        EventRequests.rejectKmsKey(request.kmsKeyIdentifier());
         Instant now = context.node().clock().now();
         EventBus bus =
-                named(context, name)
+                named(context.region(), name)
                         .description(request.description())
                         .creationTime(now)
                         .lastModifiedTime(now)
                         .build();
         context.resources(BUSES)
-                .create(Resource.of(name, bus).withTags(EventRequests.tags(request)));
+                .create(Resource.of(name, bus).withTags(RequestMembers.tags(request)));
         return CreateEventBusResponse.builder()
                 .eventBusArn(bus.arn())
                 .description(bus.description())
@@ -83,49 +96,27 @@ final class BusApi {
     }
 
     private static SdkPojo update(RequestContext context, UpdateEventBusRequest request) {
-        EventRequests.rejectKmsKey(request.kmsKeyIdentifier());
-        Resource<EventBus> stored =
-                context.resources(BUSES)
-                        .put(
-                                () -> {
-                                    Resource<EventBus> row = get(context, request.name());
-                                    return row.withModel(
-                                            row.model().toBuilder()
-                                                    .description(request.description())
-                                                    .lastModifiedTime(context.node().clock().now())
-                                                    .build());
-                                });
+        Instant now = context.node().clock().now();
+        Consumer<EventBus.Builder> change =
+                bus -> bus.description(request.description()).lastModifiedTime(now);
+        var stored = BUS.update(context, request, row -> row.withModel(row.model().copy(change)));
         return ModelCopy.into(UpdateEventBusResponse.builder(), stored.model()).build();
     }
 
-    private static SdkPojo delete(RequestContext context, DeleteEventBusRequest request) {
-        EventRequests.require(
-                !request.name().equals(DEFAULT_BUS), "Cannot delete event bus default.");
-        if (context.resources(BUSES).find(request.name()) != null) {
-            context.resources(BUSES).delete(request.name());
+    private static void delete(RequestContext context, DeleteEventBusRequest request) {
+        Resource<EventBus> row = BUS.find(context.scope(), request.name());
+        if (row != null) {
+            VALIDATION.unless(!row.id().equals(DEFAULT_BUS), "Cannot delete event bus default.");
+            context.resources(BUSES).delete(row.id());
         }
-        return DeleteEventBusResponse.builder().build();
     }
 
     private static SdkPojo list(RequestContext context, ListEventBusesRequest request) {
-        String prefix = EventRequests.orEmpty(request.namePrefix());
-        Stream<EventBus> buses =
-                Stream.concat(
-                                Stream.of(DEFAULT_BUS),
-                                context.resources(BUSES).list(prefix).map(Resource::id))
-                        .filter(name -> name.startsWith(prefix))
-                        .distinct()
-                        .sorted()
-                        .map(name -> get(context, name).model());
-        var page =
-                EventRequests.page(
-                        buses,
-                        EventBus::name,
-                        request.limit(),
-                        request.nextToken(),
-                        List.of(prefix));
+        String prefix = RequestMembers.text(request, "NamePrefix");
+        var buses = BUS.list(context.scope()).filter(row -> row.id().startsWith(prefix));
+        var page = PAGING.page(request, buses);
         return ListEventBusesResponse.builder()
-                .eventBuses(page.rows())
+                .eventBuses(page.map(Resource::model))
                 .nextToken(page.nextToken())
                 .build();
     }

@@ -1,14 +1,18 @@
 package io.gantry.control.services.eventbridge.api;
 
+import static io.gantry.control.aws.ErrorType.VALIDATION;
+import static io.gantry.control.services.eventbridge.api.EventBridgeApi.PAGING;
 import static io.gantry.control.services.eventbridge.core.EventBridgeState.CONNECTIONS;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.EncryptedResources;
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.eventbridge.core.ConnectionRow;
 import io.gantry.control.services.eventbridge.invoke.ConnectionSecrets;
 import io.gantry.control.services.eventbridge.invoke.SdkJson;
@@ -16,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -45,35 +49,24 @@ final class ConnectionApi {
                     ConnectionAuthorizationType.API_KEY, "ApiKeyAuthParameters",
                     ConnectionAuthorizationType.OAUTH_CLIENT_CREDENTIALS, "OAuthParameters");
 
+    /** Policies name a connection without the UUID that ends its ARN. */
+    static final ApiResource<ConnectionRow> CONNECTION =
+            ApiResource.of(CONNECTIONS, "events:connection", "connection/").namedBy("Name");
+
     private ConnectionApi() {}
 
-    static void serve(Operations operations) {
-        operations
-                .writesUnhashed(CreateConnectionRequest.class, ConnectionApi::create)
-                .writesUnhashed(UpdateConnectionRequest.class, ConnectionApi::update)
-                .writes(
-                        DeleteConnectionRequest.class,
-                        (context, request) ->
-                                ModelCopy.into(
-                                                DeleteConnectionResponse.builder(),
-                                                encrypted(context)
-                                                        .delete(request.name())
-                                                        .model()
-                                                        .connection())
-                                        .connectionState(ConnectionState.DELETING)
-                                        .build())
-                .reads(
-                        DescribeConnectionRequest.class,
-                        (context, request) -> {
-                            ConnectionRow row =
-                                    context.resources(CONNECTIONS).get(request.name()).model();
-                            return ModelCopy.into(
-                                            DescribeConnectionResponse.builder(), row.connection())
-                                    .description(row.description())
-                                    .authParameters(row.visible())
-                                    .build();
-                        })
-                .reads(ListConnectionsRequest.class, ConnectionApi::list);
+    static void declare(ServiceApi service) {
+        service.write(CreateConnectionRequest.class, ConnectionApi::create)
+                .creates(CONNECTION)
+                .sensitive()
+                .rejects("KmsKeyIdentifier", "InvocationConnectivityParameters");
+        service.write(UpdateConnectionRequest.class, ConnectionApi::update)
+                .on(CONNECTION)
+                .sensitive()
+                .rejects("KmsKeyIdentifier", "InvocationConnectivityParameters");
+        service.write(DeleteConnectionRequest.class, ConnectionApi::delete).on(CONNECTION);
+        service.read(DescribeConnectionRequest.class, ConnectionApi::describe).on(CONNECTION);
+        service.read(ListConnectionsRequest.class, ConnectionApi::list);
     }
 
     private static EncryptedResources<ConnectionRow> encrypted(RequestContext context) {
@@ -82,45 +75,30 @@ final class ConnectionApi {
     }
 
     private static SdkPojo create(RequestContext context, CreateConnectionRequest request) {
-        EventRequests.rejectKmsKey(request.kmsKeyIdentifier());
-        EventRequests.require(
-                request.invocationConnectivityParameters() == null,
-                "Private connectivity is not supported.");
+
+        String path = request.name() + '/' + context.node().ids().uuid();
         Connection connection =
                 Connection.builder()
                         .name(request.name())
-                        .connectionArn(
-                                context.arn(
-                                        "events",
-                                        "connection/"
-                                                + request.name()
-                                                + '/'
-                                                + context.node().ids().uuid()))
+                        .connectionArn(CONNECTION.arn(context.region(), path))
                         .connectionState(ConnectionState.AUTHORIZED)
                         .authorizationType(request.authorizationType())
                         .creationTime(context.node().clock().now())
                         .build();
         ObjectNode parameters = SdkJson.of(request.authParameters());
         ConnectionRow row = row(context, connection, request.description(), parameters);
-        return ModelCopy.into(
-                        CreateConnectionResponse.builder(),
-                        encrypted(context)
-                                .put(() -> Resource.of(request.name(), row), bytes(parameters))
-                                .model()
-                                .connection())
+        var stored =
+                encrypted(context).put(() -> Resource.of(request.name(), row), bytes(parameters));
+        return ModelCopy.into(CreateConnectionResponse.builder(), stored.model().connection())
                 .build();
     }
 
     private static SdkPojo update(RequestContext context, UpdateConnectionRequest request) {
-        EventRequests.rejectKmsKey(request.kmsKeyIdentifier());
-        EventRequests.require(
-                request.invocationConnectivityParameters() == null,
-                "Private connectivity is not supported.");
-        View state = context.state();
-        Resource<ConnectionRow> old =
-                Optional.ofNullable(CONNECTIONS.find(state, request.name()))
-                        .orElseThrow(() -> AwsErrors.of(CONNECTIONS.notFound(request.name())));
-        ObjectNode parameters = ConnectionSecrets.of(context.node(), context.region(), state, old);
+
+        Scope scope = context.scope();
+        Resource<ConnectionRow> old = CONNECTION.get(scope, request.name());
+        ObjectNode parameters =
+                ConnectionSecrets.of(context.node(), context.region(), scope.state(), old);
         if (request.authParameters() != null) {
             merge(parameters, SdkJson.of(request.authParameters()));
         }
@@ -137,25 +115,17 @@ final class ConnectionApi {
                                 ? old.model().description()
                                 : request.description(),
                         parameters);
-        return ModelCopy.into(
-                        UpdateConnectionResponse.builder(),
-                        encrypted(context)
-                                .put(
-                                        () -> {
-                                            if (context.resources(CONNECTIONS)
-                                                            .get(old.id())
-                                                            .version()
-                                                    != old.version()) {
-                                                throw AwsErrors.of(
-                                                        "ConcurrentModificationException",
-                                                        "The connection was changed concurrently.");
-                                            }
-                                            return old.withModel(row);
-                                        },
-                                        bytes(parameters))
-                                .model()
-                                .connection())
-                .build();
+        Supplier<Resource<ConnectionRow>> next =
+                () -> {
+                    if (CONNECTION.get(context, request).version() != old.version()) {
+                        throw AwsErrors.of(
+                                "ConcurrentModificationException",
+                                "The connection was changed concurrently.");
+                    }
+                    return old.withModel(row);
+                };
+        ConnectionRow stored = encrypted(context).put(next, bytes(parameters)).model();
+        return ModelCopy.into(UpdateConnectionResponse.builder(), stored.connection()).build();
     }
 
     private static void merge(ObjectNode into, JsonNode changes) {
@@ -209,7 +179,7 @@ final class ConnectionApi {
                                     "ClientSecret");
                 };
         JsonNode own = parameters.path(member);
-        EventRequests.require(
+        VALIDATION.unless(
                 required.stream().allMatch(name -> own.findValue(name) != null),
                 "The authorization type requires %s with %s.".formatted(member, required));
         if (own.has("AuthorizationEndpoint")) {
@@ -218,7 +188,7 @@ final class ConnectionApi {
                     own.path("HttpMethod").asString());
         }
         for (String list : List.of("HeaderParameters", "QueryStringParameters", "BodyParameters")) {
-            EventRequests.require(
+            VALIDATION.unless(
                     parameters.findValues(list).stream()
                             .flatMap(JsonNode::valueStream)
                             .allMatch(each -> each.has("Key") && each.has("Value")),
@@ -226,24 +196,29 @@ final class ConnectionApi {
         }
     }
 
+    private static SdkPojo delete(RequestContext context, DeleteConnectionRequest request) {
+        ConnectionRow row = encrypted(context).delete(request.name()).model();
+        return ModelCopy.into(DeleteConnectionResponse.builder(), row.connection())
+                .connectionState(ConnectionState.DELETING)
+                .build();
+    }
+
+    private static SdkPojo describe(RequestContext context, DescribeConnectionRequest request) {
+        ConnectionRow row = CONNECTION.get(context, request).model();
+        return ModelCopy.into(DescribeConnectionResponse.builder(), row.connection())
+                .description(row.description())
+                .authParameters(row.visible())
+                .build();
+    }
+
     private static SdkPojo list(RequestContext context, ListConnectionsRequest request) {
-        String prefix = EventRequests.orEmpty(request.namePrefix());
+        ConnectionState state = request.connectionState();
         Stream<Connection> rows =
                 context.resources(CONNECTIONS)
-                        .list(prefix)
+                        .list(RequestMembers.text(request, "NamePrefix"))
                         .map(row -> row.model().connection())
-                        .filter(
-                                each ->
-                                        request.connectionState() == null
-                                                || request.connectionState()
-                                                        == each.connectionState());
-        var page =
-                EventRequests.page(
-                        rows,
-                        Connection::name,
-                        request.limit(),
-                        request.nextToken(),
-                        List.of(prefix));
+                        .filter(each -> state == null || state == each.connectionState());
+        var page = PAGING.page(request, rows, Connection::name);
         return ListConnectionsResponse.builder()
                 .connections(page.rows())
                 .nextToken(page.nextToken())

@@ -1,19 +1,21 @@
 package io.gantry.control.services.eventbridge.api;
 
+import static io.gantry.control.aws.ErrorType.VALIDATION;
+import static io.gantry.control.services.eventbridge.api.EventBridgeApi.PAGING;
 import static io.gantry.control.services.eventbridge.core.EventBridgeState.CONNECTIONS;
 import static io.gantry.control.services.eventbridge.core.EventBridgeState.DESTINATIONS;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.core.EventBridgeState.DestinationRow;
 import io.gantry.control.services.eventbridge.invoke.SdkJson;
 import java.net.URI;
-import java.util.List;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.eventbridge.model.ApiDestination;
@@ -21,7 +23,6 @@ import software.amazon.awssdk.services.eventbridge.model.ApiDestinationState;
 import software.amazon.awssdk.services.eventbridge.model.CreateApiDestinationRequest;
 import software.amazon.awssdk.services.eventbridge.model.CreateApiDestinationResponse;
 import software.amazon.awssdk.services.eventbridge.model.DeleteApiDestinationRequest;
-import software.amazon.awssdk.services.eventbridge.model.DeleteApiDestinationResponse;
 import software.amazon.awssdk.services.eventbridge.model.DescribeApiDestinationRequest;
 import software.amazon.awssdk.services.eventbridge.model.DescribeApiDestinationResponse;
 import software.amazon.awssdk.services.eventbridge.model.ListApiDestinationsRequest;
@@ -32,40 +33,32 @@ import software.amazon.awssdk.services.eventbridge.model.UpdateApiDestinationRes
 /** Serves API destinations. */
 final class DestinationApi {
     private static final int DEFAULT_RATE = 300;
+    private static final ApiResource<DestinationRow> DESTINATION =
+            ApiResource.of(DESTINATIONS, "events:api-destination", "api-destination/")
+                    .namedBy("Name");
 
     private DestinationApi() {}
 
-    static void serve(Operations operations) {
-        operations
-                .writes(CreateApiDestinationRequest.class, DestinationApi::create)
-                .writes(UpdateApiDestinationRequest.class, DestinationApi::update)
-                .writes(
-                        DeleteApiDestinationRequest.class,
-                        (context, request) -> {
-                            context.resources(DESTINATIONS).delete(request.name());
-                            return DeleteApiDestinationResponse.builder().build();
-                        })
-                .reads(
-                        DescribeApiDestinationRequest.class,
-                        (context, request) -> {
-                            DestinationRow row =
-                                    context.resources(DESTINATIONS).get(request.name()).model();
-                            return ModelCopy.into(
-                                            DescribeApiDestinationResponse.builder(),
-                                            withState(context, row))
-                                    .description(row.description())
-                                    .build();
-                        })
-                .reads(ListApiDestinationsRequest.class, DestinationApi::list);
+    static void declare(ServiceApi service) {
+        service.write(CreateApiDestinationRequest.class, DestinationApi::create)
+                .creates(DESTINATION)
+                .on(ConnectionApi.CONNECTION, "ConnectionArn")
+                .restricts("HttpMethod", "`POST`");
+        service.write(UpdateApiDestinationRequest.class, DestinationApi::update)
+                .on(DESTINATION)
+                .on(ConnectionApi.CONNECTION, "ConnectionArn")
+                .restricts("HttpMethod", "`POST`");
+        service.writeVoid(DeleteApiDestinationRequest.class, DESTINATION::delete).on(DESTINATION);
+        service.read(DescribeApiDestinationRequest.class, DestinationApi::describe).on(DESTINATION);
+        service.read(ListApiDestinationsRequest.class, DestinationApi::list);
     }
 
     static void validateEndpoint(String endpoint, String method) {
-        URI uri =
-                EventRequests.validated("The endpoint is not valid. ", () -> URI.create(endpoint));
-        EventRequests.require(
+        URI uri = VALIDATION.parsing("The endpoint is not valid. ", () -> URI.create(endpoint));
+        VALIDATION.unless(
                 uri.getHost() != null && endpoint.matches("https?://.*"),
                 "The endpoint must be an http or https URL.");
-        EventRequests.require(
+        VALIDATION.unless(
                 "POST".equals(method), "HttpMethod must be POST; other methods are not supported.");
     }
 
@@ -98,27 +91,15 @@ final class DestinationApi {
     }
 
     private static SdkPojo create(RequestContext context, CreateApiDestinationRequest request) {
+        String path = request.name() + '/' + context.node().ids().uuid();
         ApiDestination defaults =
                 ApiDestination.builder()
-                        .apiDestinationArn(
-                                context.arn(
-                                        "events",
-                                        "api-destination/"
-                                                + request.name()
-                                                + '/'
-                                                + context.node().ids().uuid()))
+                        .apiDestinationArn(DESTINATION.arn(context.region(), path))
                         .invocationRateLimitPerSecond(DEFAULT_RATE)
                         .creationTime(context.node().clock().now())
                         .build();
-        var stored =
-                context.resources(DESTINATIONS)
-                        .create(
-                                Resource.of(
-                                        request.name(),
-                                        changed(
-                                                context,
-                                                new DestinationRow(defaults, null),
-                                                request)));
+        DestinationRow row = changed(context, new DestinationRow(defaults, null), request);
+        var stored = context.resources(DESTINATIONS).create(Resource.of(request.name(), row));
         return ModelCopy.into(
                         CreateApiDestinationResponse.builder(), withState(context, stored.model()))
                 .build();
@@ -126,33 +107,30 @@ final class DestinationApi {
 
     private static SdkPojo update(RequestContext context, UpdateApiDestinationRequest request) {
         var stored =
-                context.resources(DESTINATIONS)
-                        .update(
-                                request.name(),
-                                row -> row.withModel(changed(context, row.model(), request)));
+                DESTINATION.update(
+                        context,
+                        request,
+                        row -> row.withModel(changed(context, row.model(), request)));
         return ModelCopy.into(
                         UpdateApiDestinationResponse.builder(), withState(context, stored.model()))
                 .build();
     }
 
+    private static SdkPojo describe(RequestContext context, DescribeApiDestinationRequest request) {
+        DestinationRow row = DESTINATION.get(context, request).model();
+        return ModelCopy.into(DescribeApiDestinationResponse.builder(), withState(context, row))
+                .description(row.description())
+                .build();
+    }
+
     private static SdkPojo list(RequestContext context, ListApiDestinationsRequest request) {
-        String prefix = EventRequests.orEmpty(request.namePrefix());
+        String arn = request.connectionArn();
         Stream<ApiDestination> rows =
                 context.resources(DESTINATIONS)
-                        .list(prefix)
+                        .list(RequestMembers.text(request, "NamePrefix"))
                         .map(row -> withState(context, row.model()))
-                        .filter(
-                                each ->
-                                        request.connectionArn() == null
-                                                || request.connectionArn()
-                                                        .equals(each.connectionArn()));
-        var page =
-                EventRequests.page(
-                        rows,
-                        ApiDestination::name,
-                        request.limit(),
-                        request.nextToken(),
-                        List.of(prefix));
+                        .filter(each -> arn == null || arn.equals(each.connectionArn()));
+        var page = PAGING.page(request, rows, ApiDestination::name);
         return ListApiDestinationsResponse.builder()
                 .apiDestinations(page.rows())
                 .nextToken(page.nextToken())

@@ -1,10 +1,15 @@
 package io.gantry.control.services.eventbridge.api;
 
+import static io.gantry.control.aws.ErrorType.VALIDATION;
+import static io.gantry.control.services.eventbridge.api.BusApi.BUS;
+
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.ServiceEvents;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.eventbridge.controller.EventRouter;
 import io.gantry.control.services.eventbridge.controller.InvocationMetrics;
@@ -15,7 +20,9 @@ import io.gantry.control.services.eventbridge.pattern.EventJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.eventbridge.model.PutEventsRequest;
 import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
@@ -31,41 +38,48 @@ record EventApi(EventRouter router) {
     private static final int MAX_REQUEST_BYTES = 256 << 10;
     private static final int MAX_DETAIL_TYPE = 128;
 
-    void serve(Operations operations) {
-        operations
-                .writesUnhashed(PutEventsRequest.class, this::put)
-                .reads(
-                        TestEventPatternRequest.class,
-                        (_, request) -> {
-                            ObjectNode event =
-                                    EventRequests.validated(
-                                            "Parameter Event is not valid. ",
-                                            () -> EventJson.parseObject(request.event()));
-                            return TestEventPatternResponse.builder()
-                                    .result(RuleApi.pattern(request.eventPattern()).matches(event))
-                                    .build();
-                        });
+    void declare(ServiceApi service) {
+        service.write(PutEventsRequest.class, this::put)
+                .permissions(EventApi::permissions)
+                .sensitive(PutEventsRequestEntry.class, "Detail")
+                .withoutEffect("EndpointId", "Entries.TraceHeader");
+        service.read(TestEventPatternRequest.class, (_, request) -> test(request));
+    }
+
+    /** Each entry has its own condition keys. */
+    private static List<Permission> permissions(Scope scope, PutEventsRequest request) {
+        return request.entries().stream()
+                .filter(Objects::nonNull)
+                .map(
+                        entry ->
+                                BUS.permission(scope, BusApi.busIn(entry, "EventBusName"))
+                                        .with("events:source", entry.source())
+                                        .with("events:detail-type", entry.detailType()))
+                .toList();
+    }
+
+    private static SdkPojo test(TestEventPatternRequest request) {
+        ObjectNode event =
+                VALIDATION.parsing(
+                        "Parameter Event is not valid. ",
+                        () -> EventJson.parseObject(request.event()));
+        return TestEventPatternResponse.builder()
+                .result(RuleApi.pattern(request.eventPattern()).matches(event))
+                .build();
     }
 
     private SdkPojo put(RequestContext context, PutEventsRequest request) {
         List<PutEventsRequestEntry> entries = request.entries();
-        EventRequests.require(
+        VALIDATION.unless(
                 !entries.isEmpty() && entries.size() <= MAX_ENTRIES,
                 "Entries must have 1 to " + MAX_ENTRIES + " events.");
-        EventRequests.require(
-                entries.stream()
-                                .flatMap(
-                                        entry ->
-                                                RequestMembers.texts(
-                                                        entry,
-                                                        "Source",
-                                                        "DetailType",
-                                                        "Detail",
-                                                        "Resources")
-                                                        .stream())
-                                .mapToLong(text -> text.getBytes(StandardCharsets.UTF_8).length)
-                                .sum()
-                        <= MAX_REQUEST_BYTES,
+        long bytes =
+                Stream.of("Source", "DetailType", "Detail", "Resources")
+                        .flatMap(name -> RequestMembers.texts(request, "Entries." + name).stream())
+                        .mapToLong(text -> text.getBytes(StandardCharsets.UTF_8).length)
+                        .sum();
+        VALIDATION.unless(
+                bytes <= MAX_REQUEST_BYTES,
                 "Total size of the entries in the request is over the limit of 256 KiB.");
         var results = new ArrayList<PutEventsResultEntry>();
         for (PutEventsRequestEntry entry : entries) {
@@ -97,6 +111,10 @@ record EventApi(EventRouter router) {
         if (entry.source().startsWith("aws.")) {
             return failed("NotAuthorizedForSourceException", "Not authorized for the source.");
         }
+        String bus = BUS.nameIn(context.scope(), BusApi.busIn(entry, "EventBusName"));
+        if (bus == null) {
+            return failed("InvalidArgument", "The event bus is in another region or account.");
+        }
         ObjectNode detail;
         try {
             detail = EventJson.parseObject(entry.detail());
@@ -117,12 +135,7 @@ record EventApi(EventRouter router) {
                                 entry.resources(),
                                 () -> detail));
         var routed = new Routed();
-        router.route(
-                EventBridgeState.patternRules(
-                        context.state(), EventRequests.busName(entry.eventBusName())),
-                event,
-                now,
-                routed);
+        router.route(EventBridgeState.patternRules(context.state(), bus), event, now, routed);
         var metrics = new InvocationMetrics(node, context.region());
         routed.report(metrics);
         boolean complete = true;

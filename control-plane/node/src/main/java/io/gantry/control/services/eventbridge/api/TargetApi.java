@@ -1,12 +1,15 @@
 package io.gantry.control.services.eventbridge.api;
 
-import static io.gantry.control.services.eventbridge.core.EventBridgeState.RULES;
+import static io.gantry.control.aws.ErrorType.VALIDATION;
+import static io.gantry.control.services.eventbridge.api.EventBridgeApi.PAGING;
+import static io.gantry.control.services.eventbridge.api.RuleApi.RULE;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.Launchers;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
-import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.services.eventbridge.core.RuleRow.RuleTarget;
 import io.gantry.control.services.eventbridge.invoke.TargetKind;
 import io.gantry.control.services.eventbridge.invoke.TargetValidator;
@@ -14,11 +17,14 @@ import io.gantry.control.services.eventbridge.pattern.TargetInput;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.eventbridge.model.HttpParameters;
+import software.amazon.awssdk.services.eventbridge.model.InputTransformer;
 import software.amazon.awssdk.services.eventbridge.model.ListRuleNamesByTargetRequest;
 import software.amazon.awssdk.services.eventbridge.model.ListRuleNamesByTargetResponse;
 import software.amazon.awssdk.services.eventbridge.model.ListTargetsByRuleRequest;
@@ -41,79 +47,82 @@ record TargetApi(TargetValidator validator) {
                             TargetKind.FUNCTION,
                             TargetKind.API_DESTINATION));
 
-    void serve(Operations operations) {
-        operations
-                .writes(PutTargetsRequest.class, this::put)
-                .writes(RemoveTargetsRequest.class, TargetApi::remove)
-                .reads(ListTargetsByRuleRequest.class, TargetApi::list)
-                .reads(ListRuleNamesByTargetRequest.class, TargetApi::listRules);
+    void declare(ServiceApi service) {
+        service.write(PutTargetsRequest.class, this::put)
+                .on(RULE)
+                .condition("events:TargetArn", put -> RequestMembers.texts(put, "Targets.Arn"))
+                .passesRoles("events.amazonaws.com")
+                .alsoNeeds((_, request) -> invokedFunctions(request))
+                .sensitive(Target.class, "Input")
+                .sensitive(InputTransformer.class, "InputTemplate")
+                .sensitive(HttpParameters.class, "HeaderParameters")
+                .restricts(
+                        "Targets.Arn",
+                        "ECS clusters, log groups, topics, functions and API destinations")
+                .withoutEffect("Targets.DeadLetterConfig");
+        service.write(RemoveTargetsRequest.class, TargetApi::remove)
+                .on(RULE)
+                .withoutEffect("Force");
+        service.read(ListTargetsByRuleRequest.class, TargetApi::list).on(RULE);
+        service.read(ListRuleNamesByTargetRequest.class, TargetApi::listRules);
+    }
+
+    /**
+     * A function has no resource policy, so without a role the caller must be allowed to invoke it.
+     */
+    private static List<Permission> invokedFunctions(SdkPojo request) {
+        return RequestMembers.structures(request, "Targets").stream()
+                .filter(target -> RequestMembers.text(target, "RoleArn").isEmpty())
+                .map(target -> RequestMembers.text(target, "Arn"))
+                .filter(arn -> TargetKind.of(arn) == TargetKind.FUNCTION)
+                .map(arn -> Permission.of("lambda:InvokeFunction", arn))
+                .toList();
     }
 
     private SdkPojo put(RequestContext context, PutTargetsRequest request) {
+        String caller = Launchers.encode(context.caller().identity());
         var added = new TreeMap<String, RuleTarget>();
         for (Target target : request.targets()) {
-            EventRequests.validated(
+            VALIDATION.parsing(
                     "Parameter(s) of target " + target.id() + " not valid. ",
                     () -> {
                         TargetInput.validate(target);
                         return validator.validate(target, context.region(), KINDS);
                     });
-            EventRequests.require(
-                    added.put(
-                                    target.id(),
-                                    new RuleTarget(
-                                            target, Launchers.encode(context.caller().identity())))
-                            == null,
+            VALIDATION.unless(
+                    added.put(target.id(), new RuleTarget(target, caller)) == null,
                     "Target ids must be unique.");
         }
-        context.resources(RULES)
-                .update(
-                        RuleApi.id(context, request.eventBusName(), request.rule()),
-                        row -> {
-                            var all = new TreeMap<>(added);
-                            row.model()
-                                    .targets()
-                                    .forEach(each -> all.putIfAbsent(each.target().id(), each));
-                            if (all.size() > MAX_TARGETS) {
-                                throw AwsErrors.of(
-                                        "LimitExceededException",
-                                        "A rule can have " + MAX_TARGETS + " targets.");
-                            }
-                            return row.withModel(
-                                    row.model().withTargets(List.copyOf(all.values())));
-                        });
+        change(context, request, all -> all.putAll(added));
         return PutTargetsResponse.builder().failedEntryCount(0).failedEntries(List.of()).build();
     }
 
     private static SdkPojo remove(RequestContext context, RemoveTargetsRequest request) {
-        context.resources(RULES)
-                .update(
-                        RuleApi.id(context, request.eventBusName(), request.rule()),
-                        row ->
-                                row.withModel(
-                                        row.model()
-                                                .withTargets(
-                                                        row.model().targets().stream()
-                                                                .filter(
-                                                                        each ->
-                                                                                !request.ids()
-                                                                                        .contains(
-                                                                                                each.target()
-                                                                                                        .id()))
-                                                                .toList())));
+        change(context, request, all -> all.keySet().removeIf(request.ids()::contains));
         return RemoveTargetsResponse.builder().failedEntryCount(0).failedEntries(List.of()).build();
     }
 
+    private static void change(
+            RequestContext context, SdkPojo request, Consumer<Map<String, RuleTarget>> edit) {
+        RULE.update(
+                context,
+                request,
+                row -> {
+                    var all = new TreeMap<String, RuleTarget>();
+                    row.model().targets().forEach(each -> all.put(each.target().id(), each));
+                    edit.accept(all);
+                    if (all.size() > MAX_TARGETS) {
+                        throw AwsErrors.of(
+                                "LimitExceededException",
+                                "A rule can have " + MAX_TARGETS + " targets.");
+                    }
+                    return row.withModel(row.model().withTargets(List.copyOf(all.values())));
+                });
+    }
+
     private static SdkPojo list(RequestContext context, ListTargetsByRuleRequest request) {
-        String id = RuleApi.id(context, request.eventBusName(), request.rule());
-        var page =
-                EventRequests.page(
-                        context.resources(RULES).get(id).model().targets().stream()
-                                .map(RuleTarget::target),
-                        Target::id,
-                        request.limit(),
-                        request.nextToken(),
-                        List.of(id));
+        var targets = RULE.get(context, request).model().targets().stream().map(RuleTarget::target);
+        var page = PAGING.page(request, targets, Target::id);
         return ListTargetsByRuleResponse.builder()
                 .targets(page.rows())
                 .nextToken(page.nextToken())
@@ -121,31 +130,13 @@ record TargetApi(TargetValidator validator) {
     }
 
     private static SdkPojo listRules(RequestContext context, ListRuleNamesByTargetRequest request) {
-        String prefix = RuleApi.id(context, request.eventBusName(), "");
-        Stream<String> names =
-                context.resources(RULES)
-                        .list(prefix)
-                        .map(Resource::model)
-                        .filter(
-                                row ->
-                                        row.targets().stream()
-                                                .anyMatch(
-                                                        each ->
-                                                                each.target()
-                                                                        .arn()
-                                                                        .equals(
-                                                                                request
-                                                                                        .targetArn())))
-                        .map(row -> row.rule().name());
-        var page =
-                EventRequests.page(
-                        names,
-                        Function.identity(),
-                        request.limit(),
-                        request.nextToken(),
-                        List.of(prefix, request.targetArn()));
+        Predicate<RuleTarget> wanted = each -> each.target().arn().equals(request.targetArn());
+        var rules =
+                RuleApi.ofBus(context, request)
+                        .filter(row -> row.model().targets().stream().anyMatch(wanted));
+        var page = PAGING.page(request, rules);
         return ListRuleNamesByTargetResponse.builder()
-                .ruleNames(page.rows())
+                .ruleNames(page.map(row -> row.model().rule().name()))
                 .nextToken(page.nextToken())
                 .build();
     }
