@@ -3,13 +3,10 @@ package io.gantry.control.services.cloudwatch;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
-import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.cloudwatch.dashboard.DashboardApi;
-import io.gantry.control.services.cloudwatch.metric.MetricPermissions;
 import io.gantry.control.services.cloudwatch.metric.MetricReads;
 import io.gantry.control.services.cloudwatch.metric.MetricWrites;
 import io.gantry.control.services.cloudwatch.store.MetricStore;
@@ -27,28 +24,22 @@ public final class CloudWatchModule implements ServiceModule {
     }
 
     @Override
-    public List<Api> apis() {
-        Api api =
-                Api.any(
-                        "monitoring",
-                        "GraniteServiceVersion20100801",
-                        "2010-08-01",
-                        "http://monitoring.amazonaws.com/doc/2010-08-01/");
-        var operations = new Operations(node, api);
-        DashboardApi.serve(Operations.global(node, api));
-        new MetricWrites(store).serve(operations);
-        new MetricReads(store).serve(operations);
-        return List.of(operations.api());
+    public List<ServiceApi> services() {
+        var regional = ServiceApi.regional(node, protocol());
+        new MetricWrites(store).declare(regional);
+        new MetricReads(store).declare(regional);
+        var global = ServiceApi.global(node, protocol());
+        DashboardApi.declare(global);
+        return List.of(regional, global);
     }
 
-    @Override
-    public Permissions permissions() {
-        return MetricPermissions.declare().include(DashboardApi.permissions());
-    }
-
-    @Override
-    public List<Controller> controllers() {
-        return List.of();
+    /** A new API without operations. */
+    public static Api protocol() {
+        return Api.any(
+                "monitoring",
+                "GraniteServiceVersion20100801",
+                "2010-08-01",
+                "http://monitoring.amazonaws.com/doc/2010-08-01/");
     }
 
     @Override

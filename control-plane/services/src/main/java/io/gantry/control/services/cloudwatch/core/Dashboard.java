@@ -15,8 +15,4 @@ public record Dashboard(String body, long modifiedAtMillis) {
                                             "Dashboard " + name + " does not exist"))
                     .quota(500, "LimitExceeded")
                     .build();
-
-    public static String arn(String account, String name) {
-        return "arn:aws:cloudwatch::" + account + ":dashboard/" + name;
-    }
 }

@@ -1,13 +1,12 @@
 package io.gantry.control.services.cloudwatch.dashboard;
 
-import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Pages;
-import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
-import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.Paging;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.cloudwatch.core.Dashboard;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +19,6 @@ import software.amazon.awssdk.services.cloudwatch.model.DashboardEntry;
 import software.amazon.awssdk.services.cloudwatch.model.DashboardInvalidInputErrorException;
 import software.amazon.awssdk.services.cloudwatch.model.DashboardNotFoundErrorException;
 import software.amazon.awssdk.services.cloudwatch.model.DeleteDashboardsRequest;
-import software.amazon.awssdk.services.cloudwatch.model.DeleteDashboardsResponse;
 import software.amazon.awssdk.services.cloudwatch.model.GetDashboardRequest;
 import software.amazon.awssdk.services.cloudwatch.model.GetDashboardResponse;
 import software.amazon.awssdk.services.cloudwatch.model.ListDashboardsRequest;
@@ -36,41 +34,31 @@ public final class DashboardApi {
     private static final int MAX_BODY_BYTES = 256 << 10;
     private static final int MAX_WIDGETS = 500;
     private static final int MAX_DELETED = 100;
-    private static final int MAX_PAGE = 1000;
     private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final ErrorType INVALID = new ErrorType("InvalidParameterValue");
+    private static final Paging PAGING = new Paging(1000, INVALID);
+    private static final ApiResource<Dashboard> DASHBOARD =
+            ApiResource.of(Dashboard.TYPE, "cloudwatch:dashboard", "dashboard/")
+                    .namedBy("DashboardName", "DashboardNames")
+                    .notFound(DashboardApi::notFound)
+                    .global();
 
     private DashboardApi() {}
 
-    public static void serve(Operations global) {
-        global.writes(PutDashboardRequest.class, DashboardApi::put)
-                .writes(DeleteDashboardsRequest.class, DashboardApi::delete)
-                .reads(GetDashboardRequest.class, DashboardApi::get)
-                .reads(ListDashboardsRequest.class, DashboardApi::list);
-    }
-
-    public static Permissions permissions() {
-        return new Permissions()
-                .withoutResource(ListDashboardsRequest.class)
-                .all(PutDashboardRequest.class, DashboardApi::named)
-                .all(GetDashboardRequest.class, DashboardApi::named)
-                .all(DeleteDashboardsRequest.class, DashboardApi::named);
-    }
-
-    private static List<Permission> named(Scope scope, SdkPojo request) {
-        List<String> names = RequestMembers.texts(request, "dashboardName", "dashboardNames");
-        return (names.isEmpty() ? List.of("*") : names)
-                .stream()
-                        .map(name -> scope.on(Dashboard.arn(scope.region().account(), name)))
-                        .toList();
+    public static void declare(ServiceApi service) {
+        service.write(PutDashboardRequest.class, DashboardApi::put)
+                .creates(DASHBOARD)
+                .withoutEffect("Tags");
+        service.writeVoid(DeleteDashboardsRequest.class, DashboardApi::delete).on(DASHBOARD);
+        service.read(GetDashboardRequest.class, DashboardApi::get).on(DASHBOARD);
+        service.read(ListDashboardsRequest.class, DashboardApi::list);
     }
 
     private static PutDashboardResponse put(RequestContext context, PutDashboardRequest request) {
         String name = request.dashboardName();
-        if (!name.matches("[\\w-]{1,255}")) {
-            throw AwsErrors.of(
-                    "InvalidParameterValue",
-                    "DashboardName must be 1 to 255 letters, digits, hyphens and underscores.");
-        }
+        INVALID.unless(
+                name.matches("[\\w-]{1,255}"),
+                "DashboardName must be 1 to 255 letters, digits, hyphens and underscores.");
         // Editors put a byte order mark before a file's text.
         String body = request.dashboardBody().replaceFirst("^\\x{FEFF}", "");
         String problem = validate(body);
@@ -106,14 +94,10 @@ public final class DashboardApi {
         }
     }
 
-    private static Resource<Dashboard> find(RequestContext context, String name) {
-        Resource<Dashboard> row = context.resources(Dashboard.TYPE).find(name);
-        if (row == null) {
-            throw DashboardNotFoundErrorException.builder()
-                    .message(Dashboard.TYPE.notFound(name).message())
-                    .build();
-        }
-        return row;
+    private static RuntimeException notFound(String name) {
+        return DashboardNotFoundErrorException.builder()
+                .message(Dashboard.TYPE.notFound(name).message())
+                .build();
     }
 
     private static long size(String body) {
@@ -121,68 +105,49 @@ public final class DashboardApi {
     }
 
     private static GetDashboardResponse get(RequestContext context, GetDashboardRequest request) {
-        Resource<Dashboard> row = find(context, request.dashboardName());
+        Resource<Dashboard> row = DASHBOARD.get(context, request);
         return GetDashboardResponse.builder()
                 .dashboardName(row.id())
-                .dashboardArn(Dashboard.arn(context.region().account(), row.id()))
+                .dashboardArn(DASHBOARD.arn(context.region(), row))
                 .dashboardBody(row.model().body())
                 .build();
     }
 
-    private static ListDashboardsResponse list(
-            RequestContext context, ListDashboardsRequest request) {
-        String prefix = Objects.requireNonNullElse(request.dashboardNamePrefix(), "");
-        var pages =
-                Pages.of(
-                        message -> AwsErrors.of("InvalidParameterValue", message),
-                        MAX_PAGE,
-                        MAX_PAGE,
-                        null,
-                        request.nextToken(),
-                        List.of(prefix));
-        String last = pages.last(name -> name);
-        var page =
-                pages.cut(
-                        context.resources(Dashboard.TYPE)
-                                .list(prefix)
-                                .filter(row -> last == null || row.id().compareTo(last) > 0),
-                        Resource::id);
+    private static SdkPojo list(RequestContext context, ListDashboardsRequest request) {
+        String prefix = RequestMembers.text(request, "DashboardNamePrefix");
+        var page = PAGING.page(request, context.resources(Dashboard.TYPE).list(prefix));
         return ListDashboardsResponse.builder()
-                .dashboardEntries(
-                        page.rows().stream()
-                                .map(
-                                        row ->
-                                                DashboardEntry.builder()
-                                                        .dashboardName(row.id())
-                                                        .dashboardArn(
-                                                                Dashboard.arn(
-                                                                        context.region().account(),
-                                                                        row.id()))
-                                                        .lastModified(
-                                                                Instant.ofEpochMilli(
-                                                                        row.model()
-                                                                                .modifiedAtMillis()))
-                                                        .size(size(row.model().body()))
-                                                        .build())
-                                .toList())
+                .dashboardEntries(page.map(row -> entry(context, row)))
                 .nextToken(page.nextToken())
                 .build();
     }
 
+    private static DashboardEntry entry(RequestContext context, Resource<Dashboard> row) {
+        return DashboardEntry.builder()
+                .dashboardName(row.id())
+                .dashboardArn(DASHBOARD.arn(context.region(), row))
+                .lastModified(Instant.ofEpochMilli(row.model().modifiedAtMillis()))
+                .size(size(row.model().body()))
+                .build();
+    }
+
     /** Deletes none if one of the dashboards does not exist. */
-    private static DeleteDashboardsResponse delete(
-            RequestContext context, DeleteDashboardsRequest request) {
+    private static void delete(RequestContext context, DeleteDashboardsRequest request) {
+        Scope scope = context.scope();
         List<String> names =
-                RequestMembers.texts(request, "dashboardNames").stream().distinct().toList();
-        if (names.isEmpty() || names.size() > MAX_DELETED) {
-            throw AwsErrors.of(
-                    "InvalidParameterValue",
-                    "DashboardNames must have 1 to " + MAX_DELETED + " members.");
-        }
+                RequestMembers.texts(request, "DashboardNames").stream()
+                        .map(
+                                name ->
+                                        Objects.requireNonNullElse(
+                                                DASHBOARD.nameIn(scope, name), name))
+                        .distinct()
+                        .toList();
+        INVALID.unless(
+                !names.isEmpty() && names.size() <= MAX_DELETED,
+                "DashboardNames must have 1 to " + MAX_DELETED + " members.");
         if (context.part(names.getFirst()).earlierReply() == null) {
-            names.forEach(name -> find(context, name));
+            names.forEach(name -> DASHBOARD.get(scope, name));
         }
         names.forEach(name -> context.part(name).resources(Dashboard.TYPE).delete(name));
-        return DeleteDashboardsResponse.builder().build();
     }
 }

@@ -1,11 +1,14 @@
 package io.gantry.control.services.cloudwatch.metric;
 
-import static io.gantry.control.services.cloudwatch.metric.MetricWrites.requireValue;
+import static io.gantry.control.services.cloudwatch.metric.MetricWrites.INVALID;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.Paging;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.metric.MetricId;
 import io.gantry.control.aws.metric.Statistics;
 import io.gantry.control.services.cloudwatch.math.Evaluation;
@@ -29,6 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.cloudwatch.model.Datapoint;
 import software.amazon.awssdk.services.cloudwatch.model.Dimension;
+import software.amazon.awssdk.services.cloudwatch.model.DimensionFilter;
 import software.amazon.awssdk.services.cloudwatch.model.GetMetricDataRequest;
 import software.amazon.awssdk.services.cloudwatch.model.GetMetricDataResponse;
 import software.amazon.awssdk.services.cloudwatch.model.GetMetricStatisticsRequest;
@@ -50,13 +54,15 @@ public record MetricReads(MetricStore store) {
     private static final int MAX_STATISTICS_DATAPOINTS = 1440;
     private static final int MAX_PAGE_METRICS = 500;
     private static final Duration LISTED = Duration.ofDays(14);
+    private static final ErrorType INVALID_TOKEN = new ErrorType("InvalidNextToken");
     private static final Instant MAX_TIME = Instant.parse("9999-12-31T23:59:59Z");
 
-    public void serve(Operations operations) {
-        operations
-                .reads(GetMetricDataRequest.class, this::data)
-                .reads(GetMetricStatisticsRequest.class, this::statistics)
-                .reads(ListMetricsRequest.class, this::list);
+    public void declare(ServiceApi service) {
+        service.read(GetMetricDataRequest.class, this::data).withoutEffect("LabelOptions");
+        service.read(GetMetricStatisticsRequest.class, this::statistics);
+        service.read(ListMetricsRequest.class, this::list)
+                .restricts("OwningAccount", "the caller's account")
+                .withoutEffect("IncludeLinkedAccounts");
     }
 
     /** Rounds the start down to the minute, or to a shorter period. */
@@ -68,16 +74,6 @@ public record MetricReads(MetricStore store) {
         }
         long millis = start.toEpochMilli();
         return new TimeRange(millis - millis % (Math.min(period, 60) * 1000L), end.toEpochMilli());
-    }
-
-    private static Pages pages(int size, @Nullable String token, Object... filters) {
-        return Pages.of(
-                message -> AwsErrors.of("InvalidNextToken", message),
-                size,
-                size,
-                null,
-                token,
-                Arrays.asList(filters));
     }
 
     private GetMetricDataResponse data(RequestContext context, GetMetricDataRequest request) {
@@ -92,7 +88,7 @@ public record MetricReads(MetricStore store) {
                         .orElse(60);
         int maxDatapoints =
                 Objects.requireNonNullElse(request.maxDatapoints(), MAX_PAGE_DATAPOINTS);
-        requireValue(maxDatapoints > 0, "The parameter MaxDatapoints must be greater than 0.");
+        INVALID.unless(maxDatapoints > 0, "The parameter MaxDatapoints must be greater than 0.");
         List<MetricDataResult> results =
                 Evaluation.run(
                         queries,
@@ -104,15 +100,16 @@ public record MetricReads(MetricStore store) {
                 request.scanBy() == ScanBy.TIMESTAMP_ASCENDING
                         ? Comparator.naturalOrder()
                         : Comparator.reverseOrder();
-        Pages pages =
-                pages(
-                        Math.max(
-                                1,
-                                Math.min(maxDatapoints, MAX_PAGE_DATAPOINTS)
-                                        / Math.max(1, results.size())),
-                        request.nextToken(),
-                        queries.stream().map(MetricDataQuery::id).toList(),
+        int size =
+                Math.max(
+                        1,
+                        Math.min(maxDatapoints, MAX_PAGE_DATAPOINTS) / Math.max(1, results.size()));
+        // The token is not bound to the time range, which clients may compute anew for each page.
+        List<?> filters =
+                Arrays.asList(
+                        RequestMembers.texts(request, "MetricDataQueries.Id"),
                         request.scanByAsString());
+        Pages pages = Pages.of(INVALID_TOKEN, size, size, null, request.nextToken(), filters);
         Instant last = pages.last(millis -> Instant.ofEpochMilli(Long.parseLong(millis)));
         Pages.Page<Instant> page =
                 pages.cut(
@@ -148,7 +145,7 @@ public record MetricReads(MetricStore store) {
     }
 
     private static void requireOwnAccount(RequestContext context, @Nullable String account) {
-        requireValue(
+        INVALID.unless(
                 account == null || account.equals(context.region().account()),
                 "The metrics of other accounts cannot be read.");
     }
@@ -156,7 +153,7 @@ public record MetricReads(MetricStore store) {
     private GetMetricStatisticsResponse statistics(
             RequestContext context, GetMetricStatisticsRequest request) {
         int period = request.period();
-        requireValue(
+        INVALID.unless(
                 TimeRange.isPeriod(period),
                 "The parameter Period must be 1, 5, 10, 20, 30 or a multiple of 60.");
         if (request.statistics().isEmpty() && request.extendedStatistics().isEmpty()) {
@@ -168,8 +165,7 @@ public record MetricReads(MetricStore store) {
         for (String name : request.extendedStatistics()) {
             Stat stat = name == null ? null : Stat.parse(name);
             if (stat == null || !stat.needsDistribution()) {
-                throw AwsErrors.of(
-                        "InvalidParameterValue",
+                throw INVALID.apply(
                         "The value "
                                 + name
                                 + " for parameter ExtendedStatistics is not supported.");
@@ -255,23 +251,12 @@ public record MetricReads(MetricStore store) {
                                 .toList(),
                         context.node().clock().nowMillis() - age.toMillis(),
                         id -> matches(id, request));
-        Pages pages =
-                pages(
-                        MAX_PAGE_METRICS,
-                        request.nextToken(),
-                        request.namespace(),
-                        request.metricName(),
-                        request.dimensions());
+        Pages pages = new Paging(MAX_PAGE_METRICS, INVALID_TOKEN).of(request);
         try {
-            var page =
-                    pages.cut(
-                            store
-                                    .list(listing, pages.last(key -> key), MAX_PAGE_METRICS + 1)
-                                    .entrySet()
-                                    .stream(),
-                            Map.Entry::getKey);
+            var found = store.list(listing, pages.last(key -> key), MAX_PAGE_METRICS + 1);
+            var page = pages.cut(found.entrySet().stream(), Map.Entry::getKey);
             return ListMetricsResponse.builder()
-                    .metrics(page.rows().stream().map(row -> metric(row.getValue())).toList())
+                    .metrics(page.map(row -> metric(row.getValue())))
                     .nextToken(page.nextToken())
                     .build();
         } catch (IOException failed) {
@@ -281,18 +266,13 @@ public record MetricReads(MetricStore store) {
 
     private static boolean matches(MetricId id, ListMetricsRequest request) {
         return (request.metricName() == null || request.metricName().equals(id.name()))
-                && request.dimensions().stream()
-                        .allMatch(
-                                filter ->
-                                        id.dimensions().stream()
-                                                .anyMatch(
-                                                        each ->
-                                                                each.name().equals(filter.name())
-                                                                        && (filter.value() == null
-                                                                                || filter.value()
-                                                                                        .equals(
-                                                                                                each
-                                                                                                        .value()))));
+                && request.dimensions().stream().allMatch(filter -> matches(id, filter));
+    }
+
+    private static boolean matches(MetricId id, DimensionFilter filter) {
+        return id.dimensions().stream()
+                .filter(each -> each.name().equals(filter.name()))
+                .anyMatch(each -> filter.value() == null || filter.value().equals(each.value()));
     }
 
     private static Metric metric(MetricId id) {

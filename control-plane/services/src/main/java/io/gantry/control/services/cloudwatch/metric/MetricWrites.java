@@ -1,8 +1,10 @@
 package io.gantry.control.services.cloudwatch.metric;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.metric.Statistics;
 import io.gantry.control.services.cloudwatch.math.SampleSource;
 import io.gantry.control.services.cloudwatch.store.MetricStore;
@@ -29,10 +31,14 @@ public record MetricWrites(MetricStore store) {
     private static final double MAX_MAGNITUDE = 0x1p360;
     private static final Duration MAX_AGE = Duration.ofDays(14);
     private static final Duration MAX_ADVANCE = Duration.ofHours(2);
+    static final ErrorType INVALID = new ErrorType("InvalidParameterValue");
 
-    public void serve(Operations operations) {
+    public void declare(ServiceApi service) {
         // It proposes no command, so it needs no call token.
-        operations.reads(PutMetricDataRequest.class, this::put);
+        service.read(PutMetricDataRequest.class, this::put)
+                .level(Operation.Level.DATA_WRITE)
+                .condition("cloudwatch:namespace", PutMetricDataRequest::namespace)
+                .withoutEffect("StrictEntityValidation", "EntityMetricData.Entity");
     }
 
     private PutMetricDataResponse put(RequestContext context, PutMetricDataRequest request) {
@@ -41,7 +47,7 @@ public record MetricWrites(MetricStore store) {
                     "Metrics need feature level 2. Upgrade all control-plane nodes first.");
         }
         String namespace = text(request.namespace(), "Namespace");
-        requireValue(
+        INVALID.unless(
                 !namespace.startsWith("AWS/"),
                 "The value AWS/ for parameter Namespace is invalid.");
         var data = new ArrayList<>(request.metricData());
@@ -49,7 +55,7 @@ public record MetricWrites(MetricStore store) {
         if (data.isEmpty()) {
             throw AwsErrors.of("MissingParameter", "The parameter MetricData is required.");
         }
-        requireValue(
+        INVALID.unless(
                 data.size() <= MAX_DATA,
                 "The collection MetricData must not have a size greater than " + MAX_DATA + ".");
         Instant now = context.node().clock().now();
@@ -67,24 +73,24 @@ public record MetricWrites(MetricStore store) {
 
     private static Sample sample(String namespace, MetricDatum datum, String path, Instant now) {
         Instant time = Objects.requireNonNullElse(datum.timestamp(), now);
-        requireValue(
+        INVALID.unless(
                 !time.isBefore(now.minus(MAX_AGE)),
                 "The parameter "
                         + path
                         + ".Timestamp must specify a time within the past two weeks.");
-        requireValue(
+        INVALID.unless(
                 !time.isAfter(now.plus(MAX_ADVANCE)),
                 "The parameter "
                         + path
                         + ".Timestamp must specify a time no more than two hours in the future.");
         int resolution = Objects.requireNonNullElse(datum.storageResolution(), 60);
-        requireValue(
+        INVALID.unless(
                 resolution == 1 || resolution == 60,
                 "The parameter " + path + ".StorageResolution must be 1 or 60.");
         var names = new HashSet<String>();
         for (Dimension dimension : datum.dimensions()) {
             text(dimension.value(), path + ".Dimensions.Value");
-            requireValue(
+            INVALID.unless(
                     names.add(text(dimension.name(), path + ".Dimensions.Name")),
                     "The parameter "
                             + path
@@ -115,7 +121,7 @@ public record MetricWrites(MetricStore store) {
                             + path
                             + " must have exactly one of Value, Values and StatisticValues.");
         }
-        requireValue(
+        INVALID.unless(
                 counts.isEmpty() || counts.size() == values.size(),
                 "The parameters "
                         + path
@@ -133,15 +139,15 @@ public record MetricWrites(MetricStore store) {
                             number(set.sum(), member),
                             number(set.minimum(), member),
                             number(set.maximum(), member));
-            requireValue(
+            INVALID.unless(
                     summary.count() > 0,
                     "The parameter " + member + ".SampleCount must be greater than 0.");
-            requireValue(
+            INVALID.unless(
                     summary.min() <= summary.max(),
                     "The parameter " + member + ".Maximum must not be less than Minimum.");
             return summary;
         }
-        requireValue(
+        INVALID.unless(
                 values.size() <= MAX_VALUES,
                 "The collection "
                         + path
@@ -151,7 +157,7 @@ public record MetricWrites(MetricStore store) {
         var each = new ArrayList<Statistics>();
         for (int i = 0; i < values.size(); i++) {
             double count = counts.isEmpty() ? 1 : number(counts.get(i), path + ".Counts");
-            requireValue(count >= 0, "The parameter " + path + ".Counts must not be negative.");
+            INVALID.unless(count >= 0, "The parameter " + path + ".Counts must not be negative.");
             each.add(Statistics.of(number(values.get(i), path + ".Values"), count));
         }
         return each.stream()
@@ -162,23 +168,15 @@ public record MetricWrites(MetricStore store) {
 
     private static double number(@Nullable Double value, String path) {
         if (value == null || !(Math.abs(value) <= MAX_MAGNITUDE)) {
-            throw AwsErrors.of(
-                    "InvalidParameterValue",
-                    "The value " + value + " for parameter " + path + " is invalid.");
+            throw INVALID.apply("The value " + value + " for parameter " + path + " is invalid.");
         }
         return value;
     }
 
     private static String text(String value, String path) {
-        requireValue(
+        INVALID.unless(
                 !value.isBlank() && value.chars().noneMatch(Character::isISOControl),
                 "The parameter " + path + " must not be blank or contain control characters.");
         return value;
-    }
-
-    static void requireValue(boolean condition, String message) {
-        if (!condition) {
-            throw AwsErrors.of("InvalidParameterValue", message);
-        }
     }
 }

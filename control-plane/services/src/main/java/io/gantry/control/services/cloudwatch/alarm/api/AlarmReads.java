@@ -1,11 +1,14 @@
 package io.gantry.control.services.cloudwatch.alarm.api;
 
+import static io.gantry.control.services.cloudwatch.alarm.api.AlarmValidator.INVALID;
+import static io.gantry.control.services.cloudwatch.alarm.api.AlarmWrites.onAlarms;
+
 import io.gantry.common.check.Check;
-import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.JsonForm;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.Paging;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.cloudwatch.alarm.core.AlarmHistory;
@@ -19,8 +22,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.SdkPojo;
-import software.amazon.awssdk.services.cloudwatch.model.ActionsSuppressedBy;
 import software.amazon.awssdk.services.cloudwatch.model.AlarmHistoryItem;
 import software.amazon.awssdk.services.cloudwatch.model.AlarmType;
 import software.amazon.awssdk.services.cloudwatch.model.CompositeAlarm;
@@ -35,21 +36,21 @@ import software.amazon.awssdk.services.cloudwatch.model.ScanBy;
 
 /** The operations that describe alarms and their history. */
 public final class AlarmReads {
-    private static final int DEFAULT_RECORDS = 50;
-    private static final int MAX_RECORDS = 100;
+    private static final Paging PAGING =
+            new Paging(50, 100, new ErrorType("InvalidNextToken"), INVALID);
 
     private AlarmReads() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .reads(DescribeAlarmsRequest.class, AlarmReads::describe)
-                .reads(DescribeAlarmsForMetricRequest.class, AlarmReads::forMetric)
-                .reads(DescribeAlarmHistoryRequest.class, AlarmReads::history);
+    public static void declare(ServiceApi service) {
+        onAlarms(service.read(DescribeAlarmsRequest.class, AlarmReads::describe));
+        onAlarms(service.read(DescribeAlarmHistoryRequest.class, AlarmReads::history))
+                .withoutEffect("AlarmContributorId");
+        service.read(DescribeAlarmsForMetricRequest.class, AlarmReads::forMetric);
     }
 
     private static DescribeAlarmsResponse describe(
             RequestContext context, DescribeAlarmsRequest request) {
-        AlarmValidator.require(
+        INVALID.unless(
                 Stream.of(
                                         !request.alarmNames().isEmpty(),
                                         request.alarmNamePrefix() != null,
@@ -60,37 +61,8 @@ public final class AlarmReads {
                         <= 1,
                 "At most one of AlarmNames, AlarmNamePrefix, ChildrenOfAlarmName and ParentsOfAlarmName may be set.");
         State state = context.state();
-        boolean related =
-                request.childrenOfAlarmName() != null || request.parentsOfAlarmName() != null;
-        Pages pages =
-                pages(
-                        request.maxRecords(),
-                        request.nextToken(),
-                        request.toBuilder().nextToken(null).maxRecords(null).build());
-        String last = pages.last(key -> key);
-        Pages.Page<AlarmRow> page =
-                pages.cut(
-                        candidates(state, request)
-                                .filter(row -> last == null || row.name().compareTo(last) > 0)
-                                .filter(row -> related || hasType(request.alarmTypes(), row.type()))
-                                .filter(
-                                        row ->
-                                                request.stateValue() == null
-                                                        || row.state()
-                                                                .name()
-                                                                .equals(
-                                                                        request
-                                                                                .stateValueAsString()))
-                                .filter(
-                                        row ->
-                                                request.actionPrefix() == null
-                                                        || row.allActions()
-                                                                .anyMatch(
-                                                                        action ->
-                                                                                action.startsWith(
-                                                                                        request
-                                                                                                .actionPrefix()))),
-                        AlarmRow::name);
+        var rows = candidates(state, request).filter(row -> selects(request, row));
+        var page = PAGING.page(request, rows, AlarmRow::name);
         long now = context.node().clock().nowMillis();
         return DescribeAlarmsResponse.builder()
                 .nextToken(page.nextToken())
@@ -102,11 +74,7 @@ public final class AlarmReads {
                 .compositeAlarms(
                         page.rows().stream()
                                 .filter(row -> row.composite() != null)
-                                .map(
-                                        row ->
-                                                compositeAlarm(
-                                                        row,
-                                                        Composites.suppression(state, row, now)))
+                                .map(row -> compositeAlarm(state, row, now))
                                 .toList())
                 .build();
     }
@@ -176,11 +144,7 @@ public final class AlarmReads {
 
     private static DescribeAlarmHistoryResponse history(
             RequestContext context, DescribeAlarmHistoryRequest request) {
-        Pages pages =
-                pages(
-                        request.maxRecords(),
-                        request.nextToken(),
-                        request.toBuilder().nextToken(null).maxRecords(null).build());
+        Pages pages = PAGING.of(request);
         Long last = pages.last(Long::valueOf);
         boolean ascending = request.scanBy() == ScanBy.TIMESTAMP_ASCENDING;
         List<AlarmHistory.Entry> entries =
@@ -196,9 +160,18 @@ public final class AlarmReads {
         Pages.Page<AlarmHistory.Entry> page =
                 pages.cut(ascending ? entries.reversed() : entries, AlarmHistory.Entry::number);
         return DescribeAlarmHistoryResponse.builder()
-                .alarmHistoryItems(page.rows().stream().map(AlarmHistory.Entry::item).toList())
+                .alarmHistoryItems(page.map(AlarmHistory.Entry::item))
                 .nextToken(page.nextToken())
                 .build();
+    }
+
+    private static boolean selects(DescribeAlarmsRequest request, AlarmRow row) {
+        String prefix = request.actionPrefix();
+        return (request.childrenOfAlarmName() != null
+                        || request.parentsOfAlarmName() != null
+                        || hasType(request.alarmTypes(), row.type()))
+                && matches(request.stateValueAsString(), row.state().name())
+                && (prefix == null || row.allActions().anyMatch(each -> each.startsWith(prefix)));
     }
 
     private static boolean selects(DescribeAlarmHistoryRequest request, AlarmHistoryItem item) {
@@ -207,17 +180,6 @@ public final class AlarmReads {
                 && hasType(request.alarmTypes(), item.alarmType())
                 && (request.startDate() == null || !item.timestamp().isBefore(request.startDate()))
                 && (request.endDate() == null || !item.timestamp().isAfter(request.endDate()));
-    }
-
-    private static Pages pages(
-            @Nullable Integer maxRecords, @Nullable String token, SdkPojo filters) {
-        return Pages.of(
-                message -> AwsErrors.of("InvalidNextToken", message),
-                DEFAULT_RECORDS,
-                MAX_RECORDS,
-                maxRecords,
-                token,
-                List.of(JsonForm.fingerprint(filters)));
     }
 
     private static MetricAlarm metricAlarm(AlarmRow row) {
@@ -231,11 +193,10 @@ public final class AlarmReads {
                 .build();
     }
 
-    private static CompositeAlarm compositeAlarm(
-            AlarmRow row, @Nullable ActionsSuppressedBy suppression) {
+    private static CompositeAlarm compositeAlarm(State state, AlarmRow row, long nowMillis) {
         Instant since = Instant.ofEpochMilli(row.status().sinceMillis());
         return Check.present(row.composite(), row).toBuilder()
-                .actionsSuppressedBy(suppression)
+                .actionsSuppressedBy(Composites.suppression(state, row, nowMillis))
                 .stateUpdatedTimestamp(since)
                 .stateTransitionedTimestamp(since)
                 .stateValue(row.state().name())

@@ -1,7 +1,7 @@
 package io.gantry.control.services.cloudwatch.alarm.api;
 
 import io.gantry.common.model.Arn;
-import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.metric.NodeMetrics;
@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.cloudwatch.model.ComparisonOperator;
 import software.amazon.awssdk.services.cloudwatch.model.CompositeAlarm;
 import software.amazon.awssdk.services.cloudwatch.model.MetricAlarm;
@@ -41,11 +40,12 @@ final class AlarmValidator {
                     ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
                     ComparisonOperator.LESS_THAN_THRESHOLD,
                     ComparisonOperator.LESS_THAN_OR_EQUAL_TO_THRESHOLD);
+    static final ErrorType INVALID = new ErrorType("ValidationError");
 
     private AlarmValidator() {}
 
     static void validate(RequestContext context, AlarmRow alarm) {
-        require(
+        INVALID.unless(
                 !alarm.name().isBlank() && !CONTROL.matcher(alarm.name()).find(),
                 "AlarmName must not be blank or contain control characters.");
         alarm.allActions()
@@ -61,25 +61,21 @@ final class AlarmValidator {
     private static void validateAction(RequestContext context, String action, boolean mayScale) {
         Arn arn = Arn.parse(action);
         if (arn == null) {
-            throw invalid("Invalid arn syntax: " + action);
+            throw INVALID.apply("Invalid arn syntax: " + action);
         }
-        require(
+        INVALID.unless(
                 arn.service().equals("sns") || (mayScale && Alarms.isScalingPolicy(action)),
                 "Gantry does not support the action %s. Use an SNS topic or, for a metric alarm, a scaling policy."
                         .formatted(action));
-        require(
+        INVALID.unless(
                 arn.region().equals(context.region().region()),
                 "Invalid region %s specified. Only %s is supported."
                         .formatted(arn.region(), context.region().region()));
     }
 
     private static void validate(CompositeAlarm alarm) {
-        try {
-            var _ = AlarmRule.parse(alarm.alarmRule());
-        } catch (IllegalArgumentException malformed) {
-            throw invalid(String.valueOf(malformed.getMessage()));
-        }
-        require(
+        INVALID.parsing("", () -> AlarmRule.parse(alarm.alarmRule()));
+        INVALID.unless(
                 Stream.of(
                                 alarm.actionsSuppressorWaitPeriod(),
                                 alarm.actionsSuppressorExtensionPeriod())
@@ -92,7 +88,7 @@ final class AlarmValidator {
     }
 
     private static void validate(RequestContext context, MetricAlarm alarm) {
-        require(
+        INVALID.unless(
                 Stream.of(
                                         alarm.metricName() != null,
                                         !alarm.metrics().isEmpty(),
@@ -105,11 +101,11 @@ final class AlarmValidator {
             validateThreshold(alarm);
             validateMetrics(alarm);
         } else {
-            require(
+            INVALID.unless(
                     alarm.evaluationCriteria().promQLCriteria() != null
                             && alarm.evaluationInterval() != null,
                     "EvaluationCriteria needs PromQLCriteria and EvaluationInterval.");
-            require(
+            INVALID.unless(
                     alarm.threshold() == null
                             && alarm.comparisonOperator() == null
                             && alarm.evaluationPeriods() == null,
@@ -117,10 +113,10 @@ final class AlarmValidator {
         }
         AlarmQuery query = AlarmQuery.of(alarm);
         int period = query.periodSeconds();
-        require(
+        INVALID.unless(
                 Set.of(10, 20, 30).contains(period) || period % 60 == 0,
                 "Period must be 10, 20, 30 or a multiple of 60.");
-        require(
+        INVALID.unless(
                 (long) period * Objects.requireNonNullElse(alarm.evaluationPeriods(), 1)
                         <= (period < HOUR_SECONDS ? DAY_SECONDS : 7 * DAY_SECONDS),
                 "EvaluationPeriods * Period must be at most 86400, or 604800 for periods of an hour or more.");
@@ -133,11 +129,11 @@ final class AlarmValidator {
         if (promQl.getOrDefault(true, List.of()).isEmpty()) {
             validateQueries(context, query);
         } else {
-            require(
+            INVALID.unless(
                     query.queries().size() == 1,
                     "PROMQL('…') must be the alarm's only query. Do the arithmetic in PromQL.");
             String denial = metrics.prometheus().denial(context.region().account());
-            require(denial == null, String.valueOf(denial));
+            INVALID.unless(denial == null, String.valueOf(denial));
         }
     }
 
@@ -160,27 +156,25 @@ final class AlarmValidator {
     }
 
     private static void validateThreshold(MetricAlarm alarm) {
-        require(
-                alarm.thresholdMetricId() == null,
-                "Gantry does not support anomaly detection (ThresholdMetricId).");
-        require(
+
+        INVALID.unless(
                 alarm.comparisonOperator() != null
                         && OPERATORS.contains(alarm.comparisonOperator()),
                 "ComparisonOperator must be one of GreaterThanOrEqualToThreshold, GreaterThanThreshold, LessThanThreshold and LessThanOrEqualToThreshold.");
-        require(
+        INVALID.unless(
                 alarm.threshold() != null && Double.isFinite(alarm.threshold()),
                 "Threshold must be a finite number.");
-        require(alarm.evaluationPeriods() != null, "EvaluationPeriods must be set.");
-        require(
+        INVALID.unless(alarm.evaluationPeriods() != null, "EvaluationPeriods must be set.");
+        INVALID.unless(
                 alarm.datapointsToAlarm() == null
                         || alarm.datapointsToAlarm() <= alarm.evaluationPeriods(),
                 "DatapointsToAlarm must be less than or equal to EvaluationPeriods.");
-        require(
+        INVALID.unless(
                 alarm.treatMissingData() == null
                         || Set.of("breaching", "notBreaching", "ignore", "missing")
                                 .contains(alarm.treatMissingData()),
                 "TreatMissingData must be breaching, notBreaching, ignore or missing.");
-        require(
+        INVALID.unless(
                 alarm.evaluateLowSampleCountPercentile() == null
                         || Set.of("evaluate", "ignore")
                                 .contains(alarm.evaluateLowSampleCountPercentile()),
@@ -189,34 +183,34 @@ final class AlarmValidator {
 
     private static void validateMetrics(MetricAlarm alarm) {
         if (alarm.metricName() != null) {
-            require(
+            INVALID.unless(
                     alarm.namespace() != null && alarm.period() != null,
                     "MetricName needs Namespace and Period.");
-            require(
+            INVALID.unless(
                     (alarm.statistic() == null) != (alarm.extendedStatistic() == null),
                     "Exactly one of Statistic and ExtendedStatistic must be set.");
-            require(
+            INVALID.unless(
                     alarm.statistic() != Statistic.UNKNOWN_TO_SDK_VERSION,
                     "Statistic must be SampleCount, Average, Sum, Minimum or Maximum.");
             return;
         }
-        require(
+        INVALID.unless(
                 alarm.namespace() == null
                         && alarm.period() == null
                         && alarm.statistic() == null
                         && alarm.extendedStatistic() == null
                         && alarm.dimensions().isEmpty(),
                 "Metrics cannot be combined with Namespace, Dimensions, Period, Statistic or ExtendedStatistic.");
-        require(
+        INVALID.unless(
                 alarm.metrics().size() <= MAX_QUERIES,
                 "An alarm can have at most " + MAX_QUERIES + " queries.");
-        require(
+        INVALID.unless(
                 alarm.metrics().stream()
                                 .filter(query -> !Boolean.FALSE.equals(query.returnData()))
                                 .count()
                         == 1,
                 "Exactly one element of the metrics list should return data.");
-        require(
+        INVALID.unless(
                 alarm.metrics().stream()
                         .noneMatch(
                                 query ->
@@ -224,15 +218,5 @@ final class AlarmValidator {
                                                 && query.expression()
                                                         .matches("(?s).*\\bSEARCH\\s*\\(.*")),
                 "SEARCH is not supported on Metric Alarms.");
-    }
-
-    static void require(boolean holds, String message) {
-        if (!holds) {
-            throw invalid(message);
-        }
-    }
-
-    static AwsServiceException invalid(String message) {
-        return AwsErrors.of("ValidationError", message);
     }
 }

@@ -1,125 +1,126 @@
 package io.gantry.control.services.cloudwatch.alarm.api;
 
+import static io.gantry.control.services.cloudwatch.alarm.api.AlarmValidator.INVALID;
+
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ErrorType;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.services.cloudwatch.alarm.core.AlarmCommands;
 import io.gantry.control.services.cloudwatch.alarm.core.AlarmRow;
 import io.gantry.control.services.cloudwatch.alarm.core.AlarmState;
+import io.gantry.control.services.cloudwatch.alarm.core.Alarms;
 import io.gantry.control.services.cloudwatch.alarm.core.Evaluator;
 import java.time.Instant;
 import java.util.List;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatch.model.CompositeAlarm;
 import software.amazon.awssdk.services.cloudwatch.model.DeleteAlarmsRequest;
-import software.amazon.awssdk.services.cloudwatch.model.DeleteAlarmsResponse;
 import software.amazon.awssdk.services.cloudwatch.model.DisableAlarmActionsRequest;
-import software.amazon.awssdk.services.cloudwatch.model.DisableAlarmActionsResponse;
 import software.amazon.awssdk.services.cloudwatch.model.EnableAlarmActionsRequest;
-import software.amazon.awssdk.services.cloudwatch.model.EnableAlarmActionsResponse;
+import software.amazon.awssdk.services.cloudwatch.model.ListTagsForResourceRequest;
 import software.amazon.awssdk.services.cloudwatch.model.MetricAlarm;
 import software.amazon.awssdk.services.cloudwatch.model.PutCompositeAlarmRequest;
-import software.amazon.awssdk.services.cloudwatch.model.PutCompositeAlarmResponse;
 import software.amazon.awssdk.services.cloudwatch.model.PutMetricAlarmRequest;
-import software.amazon.awssdk.services.cloudwatch.model.PutMetricAlarmResponse;
 import software.amazon.awssdk.services.cloudwatch.model.SetAlarmStateRequest;
-import software.amazon.awssdk.services.cloudwatch.model.SetAlarmStateResponse;
 import software.amazon.awssdk.services.cloudwatch.model.StateValue;
-import software.amazon.awssdk.services.cloudwatch.model.Tag;
+import software.amazon.awssdk.services.cloudwatch.model.TagResourceRequest;
+import software.amazon.awssdk.services.cloudwatch.model.UntagResourceRequest;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The operations that change alarms. */
 public final class AlarmWrites {
+    private static final TagRules TAGS =
+            new TagRules("cloudwatch:TagResource", new ErrorType("InvalidParameterValue"))
+                    .notFound(new ErrorType(404, "ResourceNotFoundException"));
+    private static final ApiResource<AlarmRow> ALARM =
+            ApiResource.of(Alarms.TYPE, "cloudwatch:alarm", "alarm:").tags(TAGS);
+
     private AlarmWrites() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(PutMetricAlarmRequest.class, AlarmWrites::putMetricAlarm)
-                .writes(PutCompositeAlarmRequest.class, AlarmWrites::putCompositeAlarm)
-                .writes(SetAlarmStateRequest.class, AlarmWrites::setState)
-                .writes(
-                        DeleteAlarmsRequest.class,
-                        (context, request) -> {
-                            context.commit(new AlarmCommands.Delete(request.alarmNames()));
-                            return DeleteAlarmsResponse.builder().build();
-                        })
-                .writes(
-                        EnableAlarmActionsRequest.class,
-                        (context, request) -> {
-                            context.commit(
-                                    new AlarmCommands.EnableActions(request.alarmNames(), true));
-                            return EnableAlarmActionsResponse.builder().build();
-                        })
-                .writes(
-                        DisableAlarmActionsRequest.class,
-                        (context, request) -> {
-                            context.commit(
-                                    new AlarmCommands.EnableActions(request.alarmNames(), false));
-                            return DisableAlarmActionsResponse.builder().build();
-                        });
+    public static void declare(ServiceApi service) {
+        service.rejectsWith(INVALID);
+        puts(service.writeVoid(PutMetricAlarmRequest.class, AlarmWrites::putMetricAlarm))
+                .rejects("WarmUpConfiguration", "ThresholdMetricId")
+                .restricts("ComparisonOperator", "those with a static threshold")
+                .withoutEffect("EvaluationWindow");
+        puts(service.writeVoid(PutCompositeAlarmRequest.class, AlarmWrites::putCompositeAlarm));
+        onAlarms(service.writeVoid(SetAlarmStateRequest.class, AlarmWrites::setState));
+        onAlarms(service.writeVoid(DeleteAlarmsRequest.class, AlarmWrites::delete));
+        onAlarms(service.writeVoid(EnableAlarmActionsRequest.class, AlarmWrites::enable));
+        onAlarms(service.writeVoid(DisableAlarmActionsRequest.class, AlarmWrites::disable));
+        service.tagOperations(
+                TagResourceRequest.class,
+                UntagResourceRequest.class,
+                ListTagsForResourceRequest.class,
+                ALARM);
     }
 
-    private static PutMetricAlarmResponse putMetricAlarm(
-            RequestContext context, PutMetricAlarmRequest request) {
-        AlarmValidator.require(
-                request.warmUpConfiguration() == null && request.actionConfiguration() == null,
-                "Gantry does not support WarmUpConfiguration or ActionConfiguration.");
+    /** Handlers take a name literally, even if it looks like an ARN, so the authorizer must too. */
+    static Operation<?> onAlarms(Operation<?> operation) {
+        return operation.on(
+                ALARM,
+                (scope, request) ->
+                        RequestMembers.texts(request, "AlarmName", "AlarmNames").stream()
+                                .map(name -> ALARM.arn(scope.region(), name))
+                                .toList());
+    }
+
+    private static Operation<?> puts(Operation<?> operation) {
+        String[] actions = {"OKActions", "AlarmActions", "InsufficientDataActions"};
+        for (String member : actions) {
+            operation.restricts(member, "topics and, for a metric alarm, scaling policies");
+        }
+        return onAlarms(operation)
+                .createsChild(ALARM, request -> RequestMembers.text(request, "AlarmName"))
+                .condition("cloudwatch:AlarmActions", put -> RequestMembers.texts(put, actions))
+                .rejects("ActionConfiguration");
+    }
+
+    private static void delete(RequestContext context, DeleteAlarmsRequest request) {
+        context.commit(new AlarmCommands.Delete(request.alarmNames()));
+    }
+
+    private static void enable(RequestContext context, EnableAlarmActionsRequest request) {
+        context.commit(new AlarmCommands.EnableActions(request.alarmNames(), true));
+    }
+
+    private static void disable(RequestContext context, DisableAlarmActionsRequest request) {
+        context.commit(new AlarmCommands.EnableActions(request.alarmNames(), false));
+    }
+
+    private static void putMetricAlarm(RequestContext context, PutMetricAlarmRequest request) {
         Instant now = context.node().clock().now();
         MetricAlarm alarm =
-                MetricAlarm.builder()
-                        .alarmName(request.alarmName())
-                        .alarmArn(context.arn("cloudwatch", "alarm:" + request.alarmName()))
-                        .alarmDescription(request.alarmDescription())
+                ModelCopy.into(MetricAlarm.builder(), request)
+                        .alarmArn(ALARM.arn(context.region(), request.alarmName()))
                         .alarmConfigurationUpdatedTimestamp(now)
                         .actionsEnabled(!Boolean.FALSE.equals(request.actionsEnabled()))
                         .okActions(List.copyOf(request.okActions()))
                         .alarmActions(List.copyOf(request.alarmActions()))
                         .insufficientDataActions(List.copyOf(request.insufficientDataActions()))
-                        .metricName(request.metricName())
-                        .namespace(request.namespace())
-                        .statistic(request.statisticAsString())
-                        .extendedStatistic(request.extendedStatistic())
                         .dimensions(List.copyOf(request.dimensions()))
-                        .period(request.period())
-                        .unit(request.unitAsString())
-                        .evaluationPeriods(request.evaluationPeriods())
-                        .datapointsToAlarm(request.datapointsToAlarm())
-                        .threshold(request.threshold())
-                        .comparisonOperator(request.comparisonOperatorAsString())
-                        .treatMissingData(request.treatMissingData())
-                        .evaluateLowSampleCountPercentile(
-                                request.evaluateLowSampleCountPercentile())
-                        .metrics(request.metrics())
-                        .thresholdMetricId(request.thresholdMetricId())
-                        .evaluationWindow(request.evaluationWindow())
-                        .evaluationCriteria(request.evaluationCriteria())
-                        .evaluationInterval(request.evaluationInterval())
                         .build();
         put(
                 context,
                 new AlarmRow(alarm, null, AlarmRow.Status.initial(now.toEpochMilli())),
-                request.tags());
-        return PutMetricAlarmResponse.builder().build();
+                request);
     }
 
-    private static PutCompositeAlarmResponse putCompositeAlarm(
+    private static void putCompositeAlarm(
             RequestContext context, PutCompositeAlarmRequest request) {
-        AlarmValidator.require(
-                request.actionConfiguration() == null,
-                "Gantry does not support ActionConfiguration.");
         Instant now = context.node().clock().now();
         CompositeAlarm alarm =
-                CompositeAlarm.builder()
-                        .alarmName(request.alarmName())
-                        .alarmArn(context.arn("cloudwatch", "alarm:" + request.alarmName()))
-                        .alarmRule(request.alarmRule())
-                        .alarmDescription(request.alarmDescription())
+                ModelCopy.into(CompositeAlarm.builder(), request)
+                        .alarmArn(ALARM.arn(context.region(), request.alarmName()))
                         .alarmConfigurationUpdatedTimestamp(now)
                         .actionsEnabled(!Boolean.FALSE.equals(request.actionsEnabled()))
-                        .actionsSuppressor(request.actionsSuppressor())
-                        .actionsSuppressorWaitPeriod(request.actionsSuppressorWaitPeriod())
-                        .actionsSuppressorExtensionPeriod(
-                                request.actionsSuppressorExtensionPeriod())
                         .okActions(List.copyOf(request.okActions()))
                         .alarmActions(List.copyOf(request.alarmActions()))
                         .insufficientDataActions(List.copyOf(request.insufficientDataActions()))
@@ -127,18 +128,16 @@ public final class AlarmWrites {
         put(
                 context,
                 new AlarmRow(null, alarm, AlarmRow.Status.initial(now.toEpochMilli())),
-                request.tags());
-        return PutCompositeAlarmResponse.builder().build();
+                request);
     }
 
-    private static void put(RequestContext context, AlarmRow alarm, List<Tag> tags) {
+    private static void put(RequestContext context, AlarmRow alarm, SdkPojo request) {
         AlarmValidator.validate(context, alarm);
-        context.commit(new AlarmCommands.Put(alarm, AlarmTags.toMap(tags)));
+        context.commit(new AlarmCommands.Put(alarm, RequestMembers.tags(request)));
     }
 
-    private static SetAlarmStateResponse setState(
-            RequestContext context, SetAlarmStateRequest request) {
-        AlarmValidator.require(
+    private static void setState(RequestContext context, SetAlarmStateRequest request) {
+        INVALID.unless(
                 request.stateValue() != StateValue.UNKNOWN_TO_SDK_VERSION,
                 "StateValue must be OK, ALARM or INSUFFICIENT_DATA.");
         String data =
@@ -156,7 +155,6 @@ public final class AlarmWrites {
                                 AlarmState.valueOf(request.stateValueAsString()),
                                 request.stateReason(),
                                 data)));
-        return SetAlarmStateResponse.builder().build();
     }
 
     /** Parses it as deeply nested as the history has it. */
