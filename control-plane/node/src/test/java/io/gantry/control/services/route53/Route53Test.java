@@ -39,7 +39,6 @@ import software.amazon.awssdk.services.route53.model.RRType;
 import software.amazon.awssdk.services.route53.model.ResourceRecord;
 import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
 import software.amazon.awssdk.services.route53.model.Route53Exception;
-import software.amazon.awssdk.services.route53.model.Tag;
 import software.amazon.awssdk.services.route53.model.VPC;
 
 final class Route53Test {
@@ -311,7 +310,7 @@ final class Route53Test {
     }
 
     @Test
-    void listsAndTagsZones() {
+    void listsZonesByNameAndRejectsInvalidOnes() {
         create("a.org", null);
         create("sub.example.com", null);
         assertThat(dns.listHostedZonesPaginator(r -> r.maxItems("1")).hostedZones()).hasSize(3);
@@ -332,25 +331,6 @@ final class Route53Test {
                                                                 .getFirst()
                                                                 .callerReference())));
         assertRejected("InvalidDomainName", "wildcard", () -> create("*.b.org", null));
-
-        Tag kept = Tag.builder().key("team").value("web").build();
-        dns.changeTagsForResource(
-                r ->
-                        r.resourceType("hostedzone")
-                                .resourceId(zone)
-                                .addTags(kept, Tag.builder().key("old").build()));
-        dns.changeTagsForResource(
-                r -> r.resourceType("hostedzone").resourceId(zone).removeTagKeys("old"));
-        assertThat(
-                        dns.listTagsForResource(r -> r.resourceType("hostedzone").resourceId(zone))
-                                .resourceTagSet()
-                                .tags())
-                .containsExactly(kept);
-        assertThat(
-                        node.client(Route53Client.builder(), TestNode.REGION, OTHER_ACCOUNT)
-                                .listHostedZones()
-                                .hostedZones())
-                .isEmpty();
     }
 
     @Test

@@ -1,8 +1,12 @@
 package io.gantry.control.services.route53.api;
 
+import static io.gantry.control.services.route53.api.Route53Requests.INVALID;
+import static io.gantry.control.services.route53.api.Route53Requests.ZONE;
+
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.route53.core.DeleteZone;
 import io.gantry.control.services.route53.core.RecordRow;
@@ -16,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.route53.model.CreateHostedZoneRequest;
 import software.amazon.awssdk.services.route53.model.CreateHostedZoneResponse;
 import software.amazon.awssdk.services.route53.model.DelegationSet;
@@ -42,27 +47,29 @@ import software.amazon.awssdk.services.route53.model.VPC;
 public record HostedZones(List<RecordSource> sources) {
     private static final int MAX_ITEMS = 100;
 
-    public void serve(Operations operations) {
-        operations
-                .writes(CreateHostedZoneRequest.class, this::create)
-                .reads(GetHostedZoneRequest.class, this::get)
-                .reads(ListHostedZonesRequest.class, this::list)
-                .reads(ListHostedZonesByNameRequest.class, this::listByName)
-                .reads(
-                        GetHostedZoneCountRequest.class,
-                        (context, _) ->
-                                GetHostedZoneCountResponse.builder()
-                                        .hostedZoneCount(
-                                                (long) Route53Requests.zones(context).size())
-                                        .build())
-                .reads(GetDnssecRequest.class, HostedZones::getDnssec)
-                .writes(UpdateHostedZoneCommentRequest.class, this::updateComment)
-                .writes(DeleteHostedZoneRequest.class, HostedZones::delete);
+    public void declare(ServiceApi service) {
+        service.write(CreateHostedZoneRequest.class, this::create)
+                .condition(VpcAssociations.CONDITION_KEY, VpcAssociations::conditionValue)
+                .rejects("DelegationSetId");
+        service.read(GetHostedZoneRequest.class, this::get).on(ZONE);
+        service.read(ListHostedZonesRequest.class, this::list).rejects("DelegationSetId");
+        service.read(ListHostedZonesByNameRequest.class, this::listByName);
+        service.read(GetHostedZoneCountRequest.class, (context, _) -> count(context));
+        service.read(GetDnssecRequest.class, HostedZones::getDnssec)
+                .action("route53:GetDNSSEC")
+                .on(ZONE);
+        service.write(UpdateHostedZoneCommentRequest.class, this::updateComment).on(ZONE);
+        service.write(DeleteHostedZoneRequest.class, HostedZones::delete).on(ZONE);
+        service.rejectsWith(new ErrorType("NoSuchDelegationSet"));
+    }
+
+    private static SdkPojo count(RequestContext context) {
+        long count = ZONE.list(context.scope()).count();
+        return GetHostedZoneCountResponse.builder().hostedZoneCount(count).build();
     }
 
     private CreateHostedZoneResponse create(
             RequestContext context, CreateHostedZoneRequest request) {
-        rejectDelegationSet(request.delegationSetId());
         String name = zoneName(request.name());
         HostedZoneConfig config =
                 Objects.requireNonNullElse(
@@ -95,13 +102,6 @@ public record HostedZones(List<RecordSource> sources) {
                 .vpc(request.vpc())
                 .location("/2013-04-01/hostedzone/" + row.id())
                 .build();
-    }
-
-    private static void rejectDelegationSet(@Nullable String id) {
-        if (id != null) {
-            throw AwsErrors.of(
-                    "NoSuchDelegationSet", "Reusable delegation sets are not supported.");
-        }
     }
 
     private static String zoneName(String text) {
@@ -168,11 +168,10 @@ public record HostedZones(List<RecordSource> sources) {
     }
 
     private ListHostedZonesResponse list(RequestContext context, ListHostedZonesRequest request) {
-        rejectDelegationSet(request.delegationSetId());
         int max = Route53Requests.maxItems(request.maxItems(), MAX_ITEMS);
         String from = Objects.requireNonNullElse(request.marker(), "");
         List<ZoneRecords> zones =
-                Route53Requests.zones(context).stream()
+                Route53Requests.zones(context.scope())
                         .filter(zone -> zone.id().compareTo(from) >= 0)
                         .filter(
                                 zone ->
@@ -192,7 +191,7 @@ public record HostedZones(List<RecordSource> sources) {
     private ListHostedZonesByNameResponse listByName(
             RequestContext context, ListHostedZonesByNameRequest request) {
         if (request.dnsName() == null && request.hostedZoneId() != null) {
-            throw Route53Requests.invalid("HostedZoneId requires DNSName");
+            throw INVALID.apply("HostedZoneId requires DNSName");
         }
         int max = Route53Requests.maxItems(request.maxItems(), MAX_ITEMS);
         String from =
@@ -204,7 +203,7 @@ public record HostedZones(List<RecordSource> sources) {
                                         Objects.requireNonNullElse(request.hostedZoneId(), "")));
         Function<ZoneRecords, String> key = zone -> nameKey(zone.model().name(), zone.id());
         List<ZoneRecords> zones =
-                Route53Requests.zones(context).stream()
+                Route53Requests.zones(context.scope())
                         .filter(zone -> key.apply(zone).compareTo(from) >= 0)
                         .sorted(Comparator.comparing(key))
                         .toList();

@@ -1,9 +1,15 @@
 package io.gantry.control.services.route53.api;
 
+import static io.gantry.control.services.route53.api.Route53Requests.INVALID;
+import static io.gantry.control.services.route53.api.Route53Requests.ZONE;
+
 import io.gantry.common.dns.RecordSet.Routing;
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.services.elb.core.BalancerNames;
 import io.gantry.control.services.route53.core.ChangeRecords;
 import io.gantry.control.services.route53.core.RecordRow;
@@ -12,6 +18,7 @@ import io.gantry.control.services.route53.core.ZoneRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.route53.model.Change;
 import software.amazon.awssdk.services.route53.model.ChangeAction;
 import software.amazon.awssdk.services.route53.model.ChangeResourceRecordSetsRequest;
@@ -28,17 +35,43 @@ public record RecordSets(List<RecordSource> sources) {
     private static final int MAX_ITEMS = 300;
     private static final int MAX_VALUES_PER_BATCH = 1_000;
     private static final int MAX_CHARACTERS_PER_BATCH = 32_000;
+    private static final String KEY = "route53:ChangeResourceRecordSets";
 
-    public void serve(Operations operations) {
-        operations
-                .writes(ChangeResourceRecordSetsRequest.class, RecordSets::change)
-                .reads(ListResourceRecordSetsRequest.class, this::list)
-                .reads(
-                        GetChangeRequest.class,
-                        (_, request) ->
-                                GetChangeResponse.builder()
-                                        .changeInfo(Route53Requests.change(request.id()))
-                                        .build());
+    public void declare(ServiceApi service) {
+        service.write(ChangeResourceRecordSetsRequest.class, RecordSets::change)
+                .on(ZONE)
+                .condition(KEY + "Actions", request -> changed(request, "Action"))
+                .condition(
+                        KEY + "RecordTypes", request -> changed(request, "ResourceRecordSet.Type"))
+                .condition(KEY + "NormalizedRecordNames", RecordSets::normalizedNames)
+                .restricts(
+                        "ChangeBatch",
+                        "simple, weighted and multivalue records without health checks");
+        service.read(ListResourceRecordSetsRequest.class, this::list).on(ZONE);
+        service.read(GetChangeRequest.class, (_, request) -> getChange(request))
+                .permissions(RecordSets::onChange);
+    }
+
+    private static List<String> changed(SdkPojo request, String path) {
+        return RequestMembers.texts(request, "ChangeBatch.Changes." + path).stream()
+                .distinct()
+                .toList();
+    }
+
+    private static List<String> normalizedNames(SdkPojo request) {
+        return changed(request, "ResourceRecordSet.Name").stream()
+                .map(name -> DomainNames.escape(name).replaceFirst("\\.$", ""))
+                .toList();
+    }
+
+    /** A change has an ARN, but no row. */
+    private static List<Permission> onChange(Scope scope, GetChangeRequest request) {
+        String id = Route53Requests.bareId(RequestMembers.text(request, "Id"));
+        return List.of(scope.on("arn:aws:route53:::change/" + id));
+    }
+
+    private static SdkPojo getChange(GetChangeRequest request) {
+        return GetChangeResponse.builder().changeInfo(Route53Requests.change(request.id())).build();
     }
 
     private static ChangeResourceRecordSetsResponse change(
@@ -52,7 +85,7 @@ public record RecordSets(List<RecordSource> sources) {
                         zone.id(),
                         zone.model().name(),
                         BalancerNames.addresses(
-                                Route53Requests.root(context), context.region().account()::equals));
+                                context.scope().root(), context.region().account()::equals));
         var changes = new ArrayList<ChangeRecords.Change>();
         var problems = new ArrayList<String>();
         for (Change change : requested) {
@@ -101,7 +134,7 @@ public record RecordSets(List<RecordSource> sources) {
         String type = request.startRecordTypeAsString();
         String identifier = request.startRecordIdentifier();
         if ((name == null && type != null) || (type == null && identifier != null)) {
-            throw Route53Requests.invalid(
+            throw INVALID.apply(
                     "The input is not valid: a type requires a name, and an identifier a type.");
         }
         String from =

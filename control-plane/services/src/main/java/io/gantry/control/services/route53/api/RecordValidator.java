@@ -1,5 +1,7 @@
 package io.gantry.control.services.route53.api;
 
+import static io.gantry.control.services.route53.api.Route53Requests.INVALID;
+
 import io.gantry.common.dns.DnsNames;
 import io.gantry.common.dns.RecordSet.Routing;
 import io.gantry.common.dns.ZoneFileSyntax;
@@ -36,7 +38,7 @@ record RecordValidator(String zoneId, String apex, Map<String, String> balancers
         if (target == null
                 ? set.ttl() == null || values.isEmpty()
                 : set.ttl() != null || !values.isEmpty()) {
-            throw Route53Requests.invalid(
+            throw INVALID.apply(
                     "Invalid request: Expected exactly one of [AliasTarget, all of [TTL, and ResourceRecords]] in Change with [Action=%s, Name=%s, Type=%s]"
                             .formatted(change.actionAsString(), set.name(), set.typeAsString()));
         }
@@ -74,13 +76,13 @@ record RecordValidator(String zoneId, String apex, Map<String, String> balancers
                         set.cidrRoutingConfig(),
                         set.trafficPolicyInstanceId())
                 .anyMatch(Objects::nonNull)) {
-            throw Route53Requests.invalid(
+            throw INVALID.apply(
                     "Only simple, weighted and multivalue answer routing are supported.");
         }
         boolean weighted = set.weight() != null;
         boolean multivalue = Boolean.TRUE.equals(set.multiValueAnswer());
         if ((weighted && multivalue) || (weighted || multivalue) == (set.setIdentifier() == null)) {
-            throw Route53Requests.invalid(
+            throw INVALID.apply(
                     "Invalid request: SetIdentifier goes with exactly one of [Weight, MultiValueAnswer]");
         }
         return weighted ? Routing.WEIGHTED : multivalue ? Routing.MULTIVALUE : Routing.SIMPLE;

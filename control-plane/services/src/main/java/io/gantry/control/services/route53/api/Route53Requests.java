@@ -1,20 +1,22 @@
 package io.gantry.control.services.route53.api;
 
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.route53.core.Route53State;
 import io.gantry.control.services.route53.core.ZoneRecords;
 import io.gantry.control.services.route53.core.ZoneRow;
 import java.time.Instant;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.route53.model.ChangeInfo;
 import software.amazon.awssdk.services.route53.model.ChangeStatus;
 
@@ -23,36 +25,48 @@ final class Route53Requests {
     /** A change is not stored: its id holds its time, in base 36, and a random number. */
     private static final Pattern CHANGE_ID = Pattern.compile("C([0-9A-Z]{1,10})X[0-9A-F]{8}");
 
-    private Route53Requests() {}
+    static final ErrorType INVALID = new ErrorType("InvalidInput");
+    static final TagRules TAGS = new TagRules("route53:ChangeTagsForResource", INVALID);
 
-    static AwsServiceException invalid(String message) {
-        return AwsErrors.of("InvalidInput", message);
-    }
+    /** Includes the zones of Cloud Map namespaces, which are stored in their own regions. */
+    static final ApiResource<ZoneRow> ZONE =
+            new ApiResource<>(
+                            "route53:hostedzone",
+                            "hostedzone/",
+                            (scope, id) ->
+                                    withId(scope, id)
+                                            .map(ZoneRecords::zone)
+                                            .findFirst()
+                                            .orElse(null),
+                            scope -> zones(scope).map(ZoneRecords::zone),
+                            id -> AwsErrors.of(Route53State.ZONES.notFound(bareId(id))))
+                    .namedBy("HostedZoneId", "Id", "ResourceId", "ResourceIds")
+                    .normalizedBy(Route53Requests::bareId)
+                    .tags(TAGS)
+                    .global()
+                    .arnWithoutAccount();
+
+    private Route53Requests() {}
 
     /** An id without a prefix such as {@code /hostedzone/}. */
     static String bareId(String id) {
         return id.substring(id.lastIndexOf('/') + 1);
     }
 
-    /** The installation's state, after a read barrier. */
-    static State root(RequestContext context) {
-        var _ = context.state();
-        return context.node().replica().state();
+    static Stream<ZoneRecords> zones(Scope scope) {
+        return ZoneRecords.ofAccount(scope.root(), scope.region().account()).stream();
     }
 
-    static List<ZoneRecords> zones(RequestContext context) {
-        return ZoneRecords.ofAccount(root(context), context.region().account());
+    private static Stream<ZoneRecords> withId(Scope scope, String id) {
+        Resource<ZoneRow> own = Route53State.ZONES.find(scope.state(), id);
+        return own != null
+                ? Stream.of(new ZoneRecords(scope.state(), own))
+                : zones(scope).filter(zone -> zone.id().equals(id));
     }
 
     static ZoneRecords zone(RequestContext context, String id) {
-        State state = context.state();
-        Resource<ZoneRow> own = Route53State.ZONES.find(state, bareId(id));
-        return own != null
-                ? new ZoneRecords(state, own)
-                : zones(context).stream()
-                        .filter(zone -> zone.id().equals(bareId(id)))
-                        .findFirst()
-                        .orElseThrow(() -> AwsErrors.of(Route53State.ZONES.notFound(bareId(id))));
+        Scope scope = context.scope();
+        return withId(scope, ZONE.get(scope, id).id()).findFirst().orElseThrow();
     }
 
     /** Rejects a change of the zone of a Cloud Map namespace. */
@@ -78,7 +92,7 @@ final class Route53Requests {
     /** A larger number than the maximum is lowered to it. */
     static int maxItems(@Nullable String text, int max) {
         if (text != null && !text.matches("[1-9][0-9]{0,8}")) {
-            throw invalid("MaxItems must be a positive integer");
+            throw INVALID.apply("MaxItems must be a positive integer");
         }
         return text == null ? max : Math.min(max, Integer.parseInt(text));
     }

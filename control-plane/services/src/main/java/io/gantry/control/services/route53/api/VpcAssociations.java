@@ -1,8 +1,15 @@
 package io.gantry.control.services.route53.api;
 
+import static io.gantry.control.services.route53.api.Route53Requests.INVALID;
+import static io.gantry.control.services.route53.api.Route53Requests.ZONE;
+
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.Paging;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ec2.core.DefaultVpc;
@@ -10,10 +17,10 @@ import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.route53.core.ZoneRecords;
 import io.gantry.control.services.route53.core.ZoneRow;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.route53.model.AssociateVpcWithHostedZoneRequest;
 import software.amazon.awssdk.services.route53.model.AssociateVpcWithHostedZoneResponse;
 import software.amazon.awssdk.services.route53.model.DisassociateVpcFromHostedZoneRequest;
@@ -26,23 +33,39 @@ import software.amazon.awssdk.services.route53.model.VPC;
 
 /** Associates private zones with the VPCs of their account. */
 public final class VpcAssociations {
+    static final String CONDITION_KEY = "route53:VPCs";
     static final String CLOUD_MAP = "servicediscovery.amazonaws.com";
     private static final int MAX_VPCS = 300;
     private static final int MAX_ITEMS = 100;
+    private static final Paging PAGING =
+            new Paging(MAX_ITEMS, MAX_ITEMS, new ErrorType("InvalidPaginationToken"), null);
 
     private VpcAssociations() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(AssociateVpcWithHostedZoneRequest.class, VpcAssociations::associate)
-                .writes(DisassociateVpcFromHostedZoneRequest.class, VpcAssociations::disassociate)
-                .reads(ListHostedZonesByVpcRequest.class, VpcAssociations::list);
+    public static void declare(ServiceApi service) {
+        service.write(AssociateVpcWithHostedZoneRequest.class, VpcAssociations::associate)
+                .action("route53:AssociateVPCWithHostedZone")
+                .on(ZONE)
+                .condition(CONDITION_KEY, VpcAssociations::conditionValue);
+        service.write(DisassociateVpcFromHostedZoneRequest.class, VpcAssociations::disassociate)
+                .action("route53:DisassociateVPCFromHostedZone")
+                .on(ZONE)
+                .condition(CONDITION_KEY, VpcAssociations::conditionValue);
+        service.read(ListHostedZonesByVpcRequest.class, VpcAssociations::list)
+                .action("route53:ListHostedZonesByVPC")
+                .condition(CONDITION_KEY, VpcAssociations::conditionValue);
+    }
+
+    static @Nullable String conditionValue(SdkPojo request) {
+        String id = RequestMembers.text(request, "VPC.VPCId", "VPCId");
+        String region = RequestMembers.text(request, "VPC.VPCRegion", "VPCRegion");
+        return id.isEmpty() ? null : "VPCId=%s,VPCRegion=%s".formatted(id, region);
     }
 
     private static ZoneRow.Vpc vpc(VPC vpc) {
         String region = vpc.vpcRegionAsString();
         if (vpc.vpcId() == null || region == null || !AccountRegion.isRegion(region)) {
-            throw Route53Requests.invalid("A VPC needs a VPCId and a VPCRegion");
+            throw INVALID.apply("A VPC needs a VPCId and a VPCRegion");
         }
         return new ZoneRow.Vpc(region, vpc.vpcId());
     }
@@ -52,14 +75,15 @@ public final class VpcAssociations {
             RequestContext context, VPC requested, String name, String callerReference) {
         ZoneRow.Vpc vpc = vpc(requested);
         State state =
-                Route53Requests.root(context)
+                context.scope()
+                        .root()
                         .in(new AccountRegion(vpc.region(), context.region().account()));
         if (Ec2State.VPCS.find(DefaultVpc.include(state), vpc.id()) == null) {
             throw AwsErrors.of(
                     "InvalidVPCId",
                     "The VPC ID %s in region %s is invalid.".formatted(vpc.id(), vpc.region()));
         }
-        for (ZoneRecords other : Route53Requests.zones(context)) {
+        for (ZoneRecords other : Route53Requests.zones(context.scope()).toList()) {
             ZoneRow model = other.model();
             if (model.name().equals(name)
                     && model.vpcs().contains(vpc)
@@ -131,24 +155,16 @@ public final class VpcAssociations {
             RequestContext context, ListHostedZonesByVpcRequest request) {
         var vpc = new ZoneRow.Vpc(request.vpcRegionAsString(), request.vpcId());
         int max = Route53Requests.maxItems(request.maxItems(), MAX_ITEMS);
-        String from = Objects.requireNonNullElse(request.nextToken(), "");
-        List<ZoneRecords> zones =
-                Route53Requests.zones(context).stream()
-                        .filter(
-                                zone ->
-                                        zone.model().vpcs().contains(vpc)
-                                                && zone.id().compareTo(from) >= 0)
-                        .sorted(Comparator.comparing(ZoneRecords::id))
-                        .toList();
+        var zones = ZONE.list(context.scope()).filter(zone -> zone.model().vpcs().contains(vpc));
+        var page = PAGING.page(request, zones, Resource::id);
         return ListHostedZonesByVpcResponse.builder()
-                .hostedZoneSummaries(
-                        zones.stream().limit(max).map(zone -> summary(context, zone)).toList())
-                .nextToken(zones.size() > max ? zones.get(max).id() : null)
+                .hostedZoneSummaries(page.map(zone -> summary(context, zone)))
+                .nextToken(page.nextToken())
                 .maxItems(Integer.toString(max))
                 .build();
     }
 
-    private static HostedZoneSummary summary(RequestContext context, ZoneRecords zone) {
+    private static HostedZoneSummary summary(RequestContext context, Resource<ZoneRow> zone) {
         var owner = HostedZoneOwner.builder();
         return HostedZoneSummary.builder()
                 .hostedZoneId(zone.id())
