@@ -458,4 +458,27 @@ class CloudMapTest {
                                         .operationId()))
                 .startsWith("ns-");
     }
+
+    @Test
+    void aPolicyOnAServicesArnAlsoAppliesWhenTheServiceIsMissing() {
+        IamClient iam = node.client(IamClient.builder());
+        iam.createUser(r -> r.userName("dev"));
+        String policy =
+                """
+        {"Statement": {"Effect": "Allow", "Action": "*", "Resource": "*", "Condition":
+          {"StringLike": {"servicediscovery:ServiceArn": "*:service/srv-own"}}}}
+        """;
+        iam.putUserPolicy(r -> r.userName("dev").policyName("own").policyDocument(policy));
+        var key = iam.createAccessKey(r -> r.userName("dev")).accessKey();
+        ServiceDiscoveryClient dev =
+                node.client(
+                        ServiceDiscoveryClient.builder(),
+                        TestNode.REGION,
+                        AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey()));
+
+        assertThatThrownBy(() -> dev.getService(r -> r.id("srv-own")))
+                .hasMessageContaining("was not found");
+        assertThatThrownBy(() -> dev.getService(r -> r.id("srv-other")))
+                .hasMessageContaining("not authorized");
+    }
 }

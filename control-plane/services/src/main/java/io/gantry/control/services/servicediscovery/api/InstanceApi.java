@@ -1,20 +1,23 @@
 package io.gantry.control.services.servicediscovery.api;
 
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.NAMESPACE;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.PAGING;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.SERVICE;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.operation;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.page;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.service;
 import static io.gantry.control.services.servicediscovery.core.CloudMapState.INSTANCES;
 import static io.gantry.control.services.servicediscovery.core.CloudMapState.NAMESPACES;
 import static io.gantry.control.services.servicediscovery.core.CloudMapState.SERVICES;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.servicediscovery.core.CloudMapCommands;
 import io.gantry.control.services.servicediscovery.core.CloudMapInstances;
-import io.gantry.control.services.servicediscovery.core.CloudMapNamespaces;
 import io.gantry.control.services.servicediscovery.core.CloudMapServices;
 import io.gantry.control.services.servicediscovery.core.CloudMapState.InstanceRow;
 import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
@@ -26,10 +29,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.servicediscovery.model.CustomHealthStatus;
 import software.amazon.awssdk.services.servicediscovery.model.DeregisterInstanceRequest;
-import software.amazon.awssdk.services.servicediscovery.model.DeregisterInstanceResponse;
 import software.amazon.awssdk.services.servicediscovery.model.DiscoverInstancesRequest;
 import software.amazon.awssdk.services.servicediscovery.model.DiscoverInstancesResponse;
 import software.amazon.awssdk.services.servicediscovery.model.DiscoverInstancesRevisionRequest;
@@ -46,10 +49,8 @@ import software.amazon.awssdk.services.servicediscovery.model.InstanceSummary;
 import software.amazon.awssdk.services.servicediscovery.model.ListInstancesRequest;
 import software.amazon.awssdk.services.servicediscovery.model.ListInstancesResponse;
 import software.amazon.awssdk.services.servicediscovery.model.RegisterInstanceRequest;
-import software.amazon.awssdk.services.servicediscovery.model.RegisterInstanceResponse;
 import software.amazon.awssdk.services.servicediscovery.model.Service;
 import software.amazon.awssdk.services.servicediscovery.model.UpdateInstanceCustomHealthStatusRequest;
-import software.amazon.awssdk.services.servicediscovery.model.UpdateInstanceCustomHealthStatusResponse;
 
 /** Serves instances, their health and their discovery. */
 final class InstanceApi {
@@ -57,20 +58,27 @@ final class InstanceApi {
 
     private InstanceApi() {}
 
-    static void serve(Operations operations) {
-        operations
-                .writes(RegisterInstanceRequest.class, InstanceApi::register)
-                .writes(DeregisterInstanceRequest.class, InstanceApi::deregister)
-                .reads(GetInstanceRequest.class, InstanceApi::get)
-                .reads(ListInstancesRequest.class, InstanceApi::list)
-                .reads(GetInstancesHealthStatusRequest.class, InstanceApi::getHealth)
-                .writes(UpdateInstanceCustomHealthStatusRequest.class, InstanceApi::updateHealth)
-                .reads(DiscoverInstancesRequest.class, InstanceApi::discover)
-                .reads(DiscoverInstancesRevisionRequest.class, InstanceApi::discoverRevision);
+    static void declare(ServiceApi service) {
+        service.write(RegisterInstanceRequest.class, InstanceApi::register)
+                .on(SERVICE)
+                .idempotentBy("CreatorRequestId")
+                .restricts("Attributes", "keys other than `AWS_EC2_INSTANCE_ID`");
+        service.write(DeregisterInstanceRequest.class, InstanceApi::deregister).on(SERVICE);
+        service.read(GetInstanceRequest.class, InstanceApi::get).on(SERVICE);
+        service.read(ListInstancesRequest.class, InstanceApi::list).on(SERVICE);
+        service.read(GetInstancesHealthStatusRequest.class, InstanceApi::getHealth).on(SERVICE);
+        service.writeVoid(UpdateInstanceCustomHealthStatusRequest.class, InstanceApi::updateHealth)
+                .on(SERVICE);
+        service.read(DiscoverInstancesRequest.class, InstanceApi::discover)
+                .permissions(InstanceApi::discovery)
+                .withoutEffect("OwnerAccount");
+        service.read(DiscoverInstancesRevisionRequest.class, InstanceApi::discoverRevision)
+                .permissions(InstanceApi::discovery)
+                .withoutEffect("OwnerAccount");
     }
 
     private static SdkPojo register(RequestContext context, RegisterInstanceRequest request) {
-        Service service = service(context, request.serviceId()).model().service();
+        Service service = SERVICE.get(context, request).model().service();
         Instance instance =
                 Instance.builder()
                         .id(request.instanceId())
@@ -78,22 +86,18 @@ final class InstanceApi {
                         .attributes(new TreeMap<>(request.attributes()))
                         .build();
         InstanceValidator.validate(
-                service, namespace(context, service.namespaceId()).model().namespace(), instance);
-        return RegisterInstanceResponse.builder()
-                .operationId(
-                        operation(
-                                context,
-                                new CloudMapCommands.RegisterInstance(service.id(), instance)))
-                .build();
+                service,
+                NAMESPACE.get(context.scope(), service.namespaceId()).model().namespace(),
+                instance);
+        return operation(
+                context, request, new CloudMapCommands.RegisterInstance(service.id(), instance));
     }
 
     private static SdkPojo deregister(RequestContext context, DeregisterInstanceRequest request) {
         var command =
                 new CloudMapCommands.DeregisterInstance(
-                        service(context, request.serviceId()).id(), request.instanceId());
-        return DeregisterInstanceResponse.builder()
-                .operationId(operation(context, command))
-                .build();
+                        SERVICE.get(context, request).id(), request.instanceId());
+        return operation(context, request, command);
     }
 
     private static InstanceRow instance(
@@ -103,7 +107,7 @@ final class InstanceApi {
 
     private static SdkPojo get(RequestContext context, GetInstanceRequest request) {
         Instance instance =
-                instance(context, service(context, request.serviceId()).id(), request.instanceId())
+                instance(context, SERVICE.get(context, request).id(), request.instanceId())
                         .instance();
         String account = context.region().account();
         return GetInstanceResponse.builder()
@@ -113,28 +117,18 @@ final class InstanceApi {
     }
 
     private static SdkPojo list(RequestContext context, ListInstancesRequest request) {
-        String id = service(context, request.serviceId()).id();
         String account = context.region().account();
-        var page =
-                page(
-                        request,
-                        List.of(id),
-                        CloudMapInstances.ofService(context.state(), id).map(InstanceRow::instance),
-                        Instance::id);
+        var rows = CloudMapInstances.ofService(context.state(), SERVICE.get(context, request).id());
+        var page = PAGING.page(request, rows.map(InstanceRow::instance), Instance::id);
         return ListInstancesResponse.builder()
                 .resourceOwner(account)
-                .instances(
-                        page.rows().stream()
-                                .map(
-                                        each ->
-                                                InstanceSummary.builder()
-                                                        .id(each.id())
-                                                        .attributes(each.attributes())
-                                                        .createdByAccount(account)
-                                                        .build())
-                                .toList())
+                .instances(page.map(each -> summary(each, account)))
                 .nextToken(page.nextToken())
                 .build();
+    }
+
+    private static InstanceSummary summary(Instance row, String account) {
+        return ModelCopy.into(InstanceSummary.builder(), row).createdByAccount(account).build();
     }
 
     private static HealthStatus health(Service service, InstanceRow row) {
@@ -146,7 +140,7 @@ final class InstanceApi {
 
     private static SdkPojo getHealth(
             RequestContext context, GetInstancesHealthStatusRequest request) {
-        Service service = service(context, request.serviceId()).model().service();
+        Service service = SERVICE.get(context, request).model().service();
         Stream<InstanceRow> rows =
                 request.instances().isEmpty()
                         ? CloudMapInstances.ofService(context.state(), service.id())
@@ -154,12 +148,7 @@ final class InstanceApi {
                                 .sorted()
                                 .distinct()
                                 .map(id -> instance(context, service.id(), id));
-        var page =
-                page(
-                        request,
-                        List.of(service.id(), request.instances()),
-                        rows,
-                        row -> row.instance().id());
+        var page = PAGING.page(request, rows, row -> row.instance().id());
         var status = new TreeMap<String, HealthStatus>();
         page.rows().forEach(row -> status.put(row.instance().id(), health(service, row)));
         return GetInstancesHealthStatusResponse.builder()
@@ -168,9 +157,9 @@ final class InstanceApi {
                 .build();
     }
 
-    private static SdkPojo updateHealth(
+    private static void updateHealth(
             RequestContext context, UpdateInstanceCustomHealthStatusRequest request) {
-        Service service = service(context, request.serviceId()).model().service();
+        Service service = SERVICE.get(context, request).model().service();
         if (service.healthCheckCustomConfig() == null) {
             throw AwsErrors.of(
                     "CustomHealthNotFound",
@@ -187,12 +176,32 @@ final class InstanceApi {
                                                 row.model().instance(),
                                                 healthy,
                                                 row.model().taskId())));
-        return UpdateInstanceCustomHealthStatusResponse.builder().build();
+    }
+
+    /** The condition keys have the stored names, however the request spells them. */
+    private static List<Permission> discovery(Scope scope, SdkPojo request) {
+        String namespaceName = RequestMembers.text(request, "NamespaceName");
+        String serviceName = RequestMembers.text(request, "ServiceName");
+        Resource<NamespaceRow> namespace = findNamespace(scope, namespaceName);
+        if (namespace != null) {
+            var service = CloudMapServices.findByName(scope.state(), namespace.id(), serviceName);
+            namespaceName = namespace.model().httpName();
+            serviceName = service == null ? serviceName : service.model().service().name();
+        }
+        return List.of(
+                scope.on("*")
+                        .with("servicediscovery:NamespaceName", namespaceName)
+                        .with("servicediscovery:ServiceName", serviceName));
+    }
+
+    private static @Nullable Resource<NamespaceRow> findNamespace(Scope scope, String reference) {
+        Resource<NamespaceRow> row = NAMESPACE.find(scope, reference);
+        return row != null ? row : NAMESPACES.findByName(scope.state(), reference);
     }
 
     private static Resource<ServiceRow> discoverService(
             RequestContext context, String namespaceName, String serviceName) {
-        Resource<NamespaceRow> namespace = CloudMapNamespaces.find(context.state(), namespaceName);
+        Resource<NamespaceRow> namespace = findNamespace(context.scope(), namespaceName);
         if (namespace == null) {
             throw AwsErrors.of(NAMESPACES.notFound(namespaceName));
         }
@@ -222,7 +231,8 @@ final class InstanceApi {
         List<InstanceRow> preferred = having(found, request.optionalParameters());
         var shuffled = new ArrayList<>(preferred.isEmpty() ? found : preferred);
         Collections.shuffle(shuffled, context.node().random());
-        String namespaceName = namespace(context, service.namespaceId()).model().httpName();
+        String namespaceName =
+                NAMESPACE.get(context.scope(), service.namespaceId()).model().httpName();
         return DiscoverInstancesResponse.builder()
                 .instancesRevision(row.version())
                 .instances(

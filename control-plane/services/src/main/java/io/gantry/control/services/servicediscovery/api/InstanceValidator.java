@@ -1,8 +1,6 @@
 package io.gantry.control.services.servicediscovery.api;
 
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.require;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.service;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.INVALID;
 import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.ALIAS;
 import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.CNAME;
 import static io.gantry.control.services.servicediscovery.core.CloudMapInstances.INITIAL_HEALTH;
@@ -32,29 +30,29 @@ final class InstanceValidator {
     static void validate(Service service, Namespace namespace, Instance instance) {
         Map<String, String> attributes = instance.attributes();
         CloudMapRequests.validateAttributeLengths(attributes);
-        require(
+        INVALID.unless(
                 attributes.keySet().stream().filter(key -> !key.startsWith("AWS_")).count()
                         <= MAX_CUSTOM_ATTRIBUTES,
                 "An instance can have at most %d custom attributes."
                         .formatted(MAX_CUSTOM_ATTRIBUTES));
-        require(
+        INVALID.unless(
                 attributes.entrySet().stream()
                                 .mapToInt(each -> each.getKey().length() + each.getValue().length())
                                 .sum()
                         <= MAX_TOTAL_LENGTH,
                 "The attributes can have at most %d characters in all."
                         .formatted(MAX_TOTAL_LENGTH));
-        require(
+        INVALID.unless(
                 !attributes.containsKey("AWS_EC2_INSTANCE_ID"),
                 "Gantry does not support AWS_EC2_INSTANCE_ID. Set AWS_INSTANCE_IPV4.");
         attributes.forEach(
                 (key, value) ->
-                        require(
+                        INVALID.unless(
                                 isValid(key, value),
                                 "'%s' is not a valid value of %s.".formatted(value, key)));
         DnsConfig dns = service.dnsConfig();
         if (attributes.containsKey(ALIAS)) {
-            require(
+            INVALID.unless(
                     dns != null
                             && dns.routingPolicy() == RoutingPolicy.WEIGHTED
                             && dns.dnsRecords().stream()
@@ -81,14 +79,14 @@ final class InstanceValidator {
                     case CNAME -> CNAME;
                     case SRV, UNKNOWN_TO_SDK_VERSION -> PORT;
                 };
-        require(
+        INVALID.unless(
                 attributes.containsKey(required),
                 "%s is required for a service with %s records.".formatted(required, type));
         if (type == RecordType.SRV) {
-            require(
+            INVALID.unless(
                     attributes.containsKey(IPV4) || attributes.containsKey(IPV6),
                     "%s or %s is required for a service with SRV records.".formatted(IPV4, IPV6));
-            require(
+            INVALID.unless(
                     CloudMapRequests.isDomainName(host),
                     "The instance id makes %s the target of its SRV record, which is not a valid domain name."
                             .formatted(host));

@@ -1,36 +1,34 @@
 package io.gantry.control.services.servicediscovery.api;
 
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.invalid;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.matches;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.INVALID;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.NAMESPACE;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.filteredPage;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.operation;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.page;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.require;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.NAMESPACES;
 
 import io.gantry.common.dns.DnsNames;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.route53.core.ZoneRecords;
 import io.gantry.control.services.route53.core.ZoneRow;
 import io.gantry.control.services.servicediscovery.core.CloudMapCommands;
-import io.gantry.control.services.servicediscovery.core.CloudMapIds;
 import io.gantry.control.services.servicediscovery.core.CloudMapServices;
 import io.gantry.control.services.servicediscovery.core.CloudMapState.NamespaceRow;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.servicediscovery.model.CreateHttpNamespaceRequest;
-import software.amazon.awssdk.services.servicediscovery.model.CreateHttpNamespaceResponse;
 import software.amazon.awssdk.services.servicediscovery.model.CreatePrivateDnsNamespaceRequest;
-import software.amazon.awssdk.services.servicediscovery.model.CreatePrivateDnsNamespaceResponse;
 import software.amazon.awssdk.services.servicediscovery.model.CreatePublicDnsNamespaceRequest;
-import software.amazon.awssdk.services.servicediscovery.model.CreatePublicDnsNamespaceResponse;
 import software.amazon.awssdk.services.servicediscovery.model.DeleteNamespaceRequest;
-import software.amazon.awssdk.services.servicediscovery.model.DeleteNamespaceResponse;
 import software.amazon.awssdk.services.servicediscovery.model.GetNamespaceRequest;
 import software.amazon.awssdk.services.servicediscovery.model.GetNamespaceResponse;
 import software.amazon.awssdk.services.servicediscovery.model.ListNamespacesRequest;
@@ -39,67 +37,74 @@ import software.amazon.awssdk.services.servicediscovery.model.Namespace;
 import software.amazon.awssdk.services.servicediscovery.model.NamespaceFilterName;
 import software.amazon.awssdk.services.servicediscovery.model.NamespaceSummary;
 import software.amazon.awssdk.services.servicediscovery.model.NamespaceType;
-import software.amazon.awssdk.services.servicediscovery.model.PrivateDnsNamespaceChange;
-import software.amazon.awssdk.services.servicediscovery.model.PublicDnsNamespaceChange;
 import software.amazon.awssdk.services.servicediscovery.model.UpdateHttpNamespaceRequest;
-import software.amazon.awssdk.services.servicediscovery.model.UpdateHttpNamespaceResponse;
 import software.amazon.awssdk.services.servicediscovery.model.UpdatePrivateDnsNamespaceRequest;
-import software.amazon.awssdk.services.servicediscovery.model.UpdatePrivateDnsNamespaceResponse;
 import software.amazon.awssdk.services.servicediscovery.model.UpdatePublicDnsNamespaceRequest;
-import software.amazon.awssdk.services.servicediscovery.model.UpdatePublicDnsNamespaceResponse;
 
 /** Serves namespaces. */
 final class NamespaceApi {
     private static final long PRIVATE_SOA_TTL = 15;
     private static final long PUBLIC_SOA_TTL = 60;
+    private static final String SOA_TTL = "Properties.DnsProperties.SOA.TTL";
 
     private NamespaceApi() {}
 
-    static void serve(Operations operations) {
-        operations
-                .writes(CreateHttpNamespaceRequest.class, NamespaceApi::createHttp)
-                .writes(CreatePrivateDnsNamespaceRequest.class, NamespaceApi::createPrivate)
-                .writes(CreatePublicDnsNamespaceRequest.class, NamespaceApi::createPublic)
-                .writes(UpdateHttpNamespaceRequest.class, NamespaceApi::updateHttp)
-                .writes(UpdatePrivateDnsNamespaceRequest.class, NamespaceApi::updatePrivate)
-                .writes(UpdatePublicDnsNamespaceRequest.class, NamespaceApi::updatePublic)
-                .writes(DeleteNamespaceRequest.class, NamespaceApi::delete)
-                .reads(GetNamespaceRequest.class, NamespaceApi::get)
-                .reads(ListNamespacesRequest.class, NamespaceApi::list);
+    static void declare(ServiceApi service) {
+        creates(service.write(CreateHttpNamespaceRequest.class, NamespaceApi::createHttp));
+        creates(service.write(CreatePrivateDnsNamespaceRequest.class, NamespaceApi::createPrivate))
+                .alsoNeeds(NamespaceApi::newZone)
+                .withoutEffect("Properties");
+        creates(service.write(CreatePublicDnsNamespaceRequest.class, NamespaceApi::createPublic))
+                .alsoNeeds(NamespaceApi::newZone)
+                .withoutEffect("Properties");
+        declareUpdate(service, UpdateHttpNamespaceRequest.class, NamespaceType.HTTP);
+        declareUpdate(service, UpdatePrivateDnsNamespaceRequest.class, NamespaceType.DNS_PRIVATE)
+                .withoutEffect("Namespace.Properties");
+        declareUpdate(service, UpdatePublicDnsNamespaceRequest.class, NamespaceType.DNS_PUBLIC)
+                .withoutEffect("Namespace.Properties");
+        service.write(DeleteNamespaceRequest.class, NamespaceApi::delete).on(NAMESPACE);
+        service.read(GetNamespaceRequest.class, NamespaceApi::get).on(NAMESPACE);
+        service.read(ListNamespacesRequest.class, NamespaceApi::list);
+    }
+
+    private static Operation<?> creates(Operation<?> operation) {
+        return operation.createsChild(NAMESPACE, _ -> "*").idempotentBy("CreatorRequestId");
+    }
+
+    private static Operation<?> declareUpdate(
+            ServiceApi service, Class<? extends SdkPojo> operation, NamespaceType type) {
+        return service.write(operation, (context, request) -> update(context, request, type))
+                .on(NAMESPACE)
+                .idempotentBy("UpdaterRequestId");
+    }
+
+    /** A DNS namespace has a hosted zone, which can hide any domain from the account's tasks. */
+    private static List<Permission> newZone(Scope scope, SdkPojo request) {
+        String vpc =
+                request instanceof CreatePrivateDnsNamespaceRequest create
+                        ? "VPCId=%s,VPCRegion=%s".formatted(create.vpc(), scope.region().region())
+                        : null;
+        // Validation rejects a request without a name.
+        return RequestMembers.text(request, "Name").isEmpty()
+                ? List.of()
+                : List.of(Permission.of("route53:CreateHostedZone", "*").with("route53:VPCs", vpc));
     }
 
     private static SdkPojo createHttp(RequestContext context, CreateHttpNamespaceRequest request) {
-        return CreateHttpNamespaceResponse.builder()
-                .operationId(
-                        create(
-                                context,
-                                request,
-                                Namespace.builder().type(NamespaceType.HTTP),
-                                null))
-                .build();
+        return create(context, request, Namespace.builder().type(NamespaceType.HTTP), null);
     }
 
     private static SdkPojo createPrivate(
             RequestContext context, CreatePrivateDnsNamespaceRequest request) {
-        require(
+        INVALID.unless(
                 CloudMapRequests.isDomainName(request.name()),
                 "%s is not a valid domain name.".formatted(request.name()));
-        require(
+        INVALID.unless(
                 Ec2State.VPCS.find(DefaultVpc.include(context.state()), request.vpc()) != null,
                 "The VPC %s does not exist.".formatted(request.vpc()));
         rejectConflictingZone(context, request);
-        long ttl =
-                request.properties() == null
-                        ? PRIVATE_SOA_TTL
-                        : request.properties().dnsProperties().soa().ttl();
-        return CreatePrivateDnsNamespaceResponse.builder()
-                .operationId(
-                        create(
-                                context,
-                                request,
-                                dns(NamespaceType.DNS_PRIVATE, ttl),
-                                request.vpc()))
-                .build();
+        long ttl = first(request, SOA_TTL) instanceof Long given ? given : PRIVATE_SOA_TTL;
+        return create(context, request, dns(NamespaceType.DNS_PRIVATE, ttl), request.vpc());
     }
 
     /** The older zone would hide the namespace's records. Apply rejects a duplicate namespace. */
@@ -110,7 +115,7 @@ final class NamespaceApi {
                 ZoneRecords.ofAccount(
                         context.node().replica().state(), context.region().account())) {
             ZoneRow other = zone.model();
-            require(
+            INVALID.unless(
                     other.namespaceArn() != null
                             || !other.name().equals(DnsNames.normalize(request.name()))
                             || !other.vpcs().contains(vpc),
@@ -121,13 +126,8 @@ final class NamespaceApi {
 
     private static SdkPojo createPublic(
             RequestContext context, CreatePublicDnsNamespaceRequest request) {
-        long ttl =
-                request.properties() == null
-                        ? PUBLIC_SOA_TTL
-                        : request.properties().dnsProperties().soa().ttl();
-        return CreatePublicDnsNamespaceResponse.builder()
-                .operationId(create(context, request, dns(NamespaceType.DNS_PUBLIC, ttl), null))
-                .build();
+        long ttl = first(request, SOA_TTL) instanceof Long given ? given : PUBLIC_SOA_TTL;
+        return create(context, request, dns(NamespaceType.DNS_PUBLIC, ttl), null);
     }
 
     private static Namespace.Builder dns(NamespaceType type, long soaTtl) {
@@ -138,7 +138,7 @@ final class NamespaceApi {
                                 properties.dnsProperties(dns -> dns.soa(soa -> soa.ttl(soaTtl))));
     }
 
-    private static String create(
+    private static SdkPojo create(
             RequestContext context,
             SdkPojo request,
             Namespace.Builder draft,
@@ -148,144 +148,65 @@ final class NamespaceApi {
                 .creatorRequestId((String) RequestMembers.valueOf(request, "creatorRequestId"));
         return operation(
                 context,
+                request,
                 new CloudMapCommands.CreateNamespace(
-                        new NamespaceRow(draft.build(), vpcId), TagApi.tagsOf(request)));
+                        new NamespaceRow(draft.build(), vpcId), RequestMembers.tags(request)));
     }
 
-    private static SdkPojo updateHttp(RequestContext context, UpdateHttpNamespaceRequest request) {
-        return UpdateHttpNamespaceResponse.builder()
-                .operationId(
-                        update(
-                                context,
-                                request.id(),
-                                NamespaceType.HTTP,
-                                request.namespace().description(),
-                                null))
-                .build();
-    }
-
-    private static SdkPojo updatePrivate(
-            RequestContext context, UpdatePrivateDnsNamespaceRequest request) {
-        PrivateDnsNamespaceChange change = request.namespace();
-        Long ttl =
-                change.properties() == null
-                        ? null
-                        : change.properties().dnsProperties().soa().ttl();
-        return UpdatePrivateDnsNamespaceResponse.builder()
-                .operationId(
-                        update(
-                                context,
-                                request.id(),
-                                NamespaceType.DNS_PRIVATE,
-                                change.description(),
-                                ttl))
-                .build();
-    }
-
-    private static SdkPojo updatePublic(
-            RequestContext context, UpdatePublicDnsNamespaceRequest request) {
-        PublicDnsNamespaceChange change = request.namespace();
-        Long ttl =
-                change.properties() == null
-                        ? null
-                        : change.properties().dnsProperties().soa().ttl();
-        return UpdatePublicDnsNamespaceResponse.builder()
-                .operationId(
-                        update(
-                                context,
-                                request.id(),
-                                NamespaceType.DNS_PUBLIC,
-                                change.description(),
-                                ttl))
-                .build();
-    }
-
-    private static String update(
-            RequestContext context,
-            String id,
-            NamespaceType type,
-            @Nullable String description,
-            @Nullable Long soaTtl) {
-        Namespace namespace = namespace(context, id).model().namespace();
-        require(namespace.type() == type, "Namespace %s is not of type %s.".formatted(id, type));
+    private static SdkPojo update(RequestContext context, SdkPojo request, NamespaceType type) {
+        Namespace namespace = NAMESPACE.get(context, request).model().namespace();
+        String id = namespace.id();
+        INVALID.unless(
+                namespace.type() == type, "Namespace %s is not of type %s.".formatted(id, type));
+        var description = (String) first(request, "Namespace.Description");
+        var ttl = (Long) first(request, "Namespace." + SOA_TTL);
         return operation(
-                context, new CloudMapCommands.UpdateNamespace(namespace.id(), description, soaTtl));
+                context, request, new CloudMapCommands.UpdateNamespace(id, description, ttl));
     }
 
+    private static @Nullable Object first(SdkPojo request, String path) {
+        return RequestMembers.values(request, path).stream().findFirst().orElse(null);
+    }
+
+    /** Apply reports a missing namespace, because a retry must get the first reply. */
     private static SdkPojo delete(RequestContext context, DeleteNamespaceRequest request) {
-        return DeleteNamespaceResponse.builder()
-                .operationId(
-                        operation(
-                                context,
-                                new CloudMapCommands.DeleteNamespace(
-                                        CloudMapIds.idOf(request.id()))))
-                .build();
+        String id =
+                Objects.requireNonNullElse(
+                        NAMESPACE.nameIn(context.scope(), request.id()), request.id());
+        return operation(context, request, new CloudMapCommands.DeleteNamespace(id));
     }
 
     private static SdkPojo get(RequestContext context, GetNamespaceRequest request) {
-        Namespace namespace = namespace(context, request.id()).model().namespace();
-        return GetNamespaceResponse.builder()
-                .namespace(
-                        namespace.toBuilder()
-                                .resourceOwner(context.region().account())
-                                .serviceCount(serviceCount(context, namespace))
-                                .build())
+        Namespace namespace = describe(context, NAMESPACE.get(context, request));
+        return GetNamespaceResponse.builder().namespace(namespace).build();
+    }
+
+    private static Namespace describe(RequestContext context, Resource<NamespaceRow> row) {
+        return row.model().namespace().toBuilder()
+                .resourceOwner(context.region().account())
+                .serviceCount((int) CloudMapServices.ofNamespace(context.state(), row.id()).count())
                 .build();
     }
 
-    private static int serviceCount(RequestContext context, Namespace namespace) {
-        return (int) CloudMapServices.ofNamespace(context.state(), namespace.id()).count();
-    }
-
     private static SdkPojo list(RequestContext context, ListNamespacesRequest request) {
-        var page =
-                page(
-                        request,
-                        request.filters(),
-                        context.resources(NAMESPACES)
-                                .list("")
-                                .map(Resource::model)
-                                .filter(
-                                        row ->
-                                                request.filters().stream()
-                                                        .allMatch(
-                                                                filter ->
-                                                                        matches(
-                                                                                valueOf(
-                                                                                        row,
-                                                                                        filter
-                                                                                                .name()),
-                                                                                filter.condition(),
-                                                                                filter.values())))
-                                .map(NamespaceRow::namespace),
-                        Namespace::id);
+        var page = filteredPage(request, NAMESPACE.list(context.scope()), NamespaceApi::valueOf);
         return ListNamespacesResponse.builder()
-                .namespaces(page.rows().stream().map(each -> summary(context, each)).toList())
+                .namespaces(page.map(row -> summary(describe(context, row))))
                 .nextToken(page.nextToken())
                 .build();
     }
 
-    private static String valueOf(NamespaceRow row, NamespaceFilterName name) {
-        return switch (name) {
+    private static String valueOf(NamespaceRow row, String name) {
+        return switch (NamespaceFilterName.fromValue(name)) {
             case TYPE -> row.namespace().typeAsString();
             case NAME -> row.namespace().name();
             case HTTP_NAME -> row.httpName();
             case RESOURCE_OWNER -> "SELF";
-            case UNKNOWN_TO_SDK_VERSION -> throw invalid("The filter name is not valid.");
+            case UNKNOWN_TO_SDK_VERSION -> throw INVALID.apply("The filter name is not valid.");
         };
     }
 
-    private static NamespaceSummary summary(RequestContext context, Namespace namespace) {
-        return NamespaceSummary.builder()
-                .id(namespace.id())
-                .arn(namespace.arn())
-                .resourceOwner(context.region().account())
-                .name(namespace.name())
-                .type(namespace.type())
-                .description(namespace.description())
-                .serviceCount(serviceCount(context, namespace))
-                .properties(namespace.properties())
-                .createDate(namespace.createDate())
-                .build();
+    private static NamespaceSummary summary(Namespace namespace) {
+        return ModelCopy.into(NamespaceSummary.builder(), namespace).build();
     }
 }

@@ -1,14 +1,12 @@
 package io.gantry.control.services.servicediscovery.api;
 
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.invalid;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.matches;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.operation;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.page;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.INVALID;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.filteredPage;
 import static io.gantry.control.services.servicediscovery.core.CloudMapState.OPERATIONS;
 
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
-import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.aws.api.ServiceApi;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.servicediscovery.model.GetOperationRequest;
@@ -23,10 +21,9 @@ import software.amazon.awssdk.services.servicediscovery.model.OperationSummary;
 final class OperationApi {
     private OperationApi() {}
 
-    static void serve(Operations operations) {
-        operations
-                .reads(GetOperationRequest.class, OperationApi::get)
-                .reads(ListOperationsRequest.class, OperationApi::list);
+    static void declare(ServiceApi service) {
+        service.read(GetOperationRequest.class, OperationApi::get).withoutEffect("OwnerAccount");
+        service.read(ListOperationsRequest.class, OperationApi::list);
     }
 
     private static SdkPojo get(RequestContext context, GetOperationRequest request) {
@@ -38,47 +35,23 @@ final class OperationApi {
 
     private static SdkPojo list(RequestContext context, ListOperationsRequest request) {
         var page =
-                page(
-                        request,
-                        request.filters(),
-                        context.resources(OPERATIONS)
-                                .list("")
-                                .map(Resource::model)
-                                .filter(
-                                        each ->
-                                                request.filters().stream()
-                                                        .allMatch(
-                                                                filter ->
-                                                                        matches(
-                                                                                valueOf(
-                                                                                        each,
-                                                                                        filter
-                                                                                                .name()),
-                                                                                filter.condition(),
-                                                                                filter.values()))),
-                        Operation::id);
+                filteredPage(request, OPERATIONS.list(context.state(), ""), OperationApi::valueOf);
+        var summaries =
+                page.map(row -> ModelCopy.into(OperationSummary.builder(), row.model()).build());
         return ListOperationsResponse.builder()
-                .operations(
-                        page.rows().stream()
-                                .map(
-                                        each ->
-                                                OperationSummary.builder()
-                                                        .id(each.id())
-                                                        .status(each.status())
-                                                        .build())
-                                .toList())
+                .operations(summaries)
                 .nextToken(page.nextToken())
                 .build();
     }
 
-    private static @Nullable String valueOf(Operation operation, OperationFilterName name) {
-        return switch (name) {
+    private static @Nullable String valueOf(Operation operation, String name) {
+        return switch (OperationFilterName.fromValue(name)) {
             case NAMESPACE_ID -> operation.targetsAsStrings().get("NAMESPACE");
             case SERVICE_ID -> operation.targetsAsStrings().get("SERVICE");
             case STATUS -> operation.statusAsString();
             case TYPE -> operation.typeAsString();
             case UPDATE_DATE -> String.valueOf(operation.updateDate().getEpochSecond());
-            case UNKNOWN_TO_SDK_VERSION -> throw invalid("The filter name is not valid.");
+            case UNKNOWN_TO_SDK_VERSION -> throw INVALID.apply("The filter name is not valid.");
         };
     }
 }

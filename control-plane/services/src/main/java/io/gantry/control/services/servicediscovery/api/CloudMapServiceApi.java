@@ -1,18 +1,16 @@
 package io.gantry.control.services.servicediscovery.api;
 
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.invalid;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.matches;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.namespace;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.INVALID;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.NAMESPACE;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.SERVICE;
+import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.filteredPage;
 import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.operation;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.page;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.require;
-import static io.gantry.control.services.servicediscovery.api.CloudMapRequests.service;
-import static io.gantry.control.services.servicediscovery.core.CloudMapState.SERVICES;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.services.servicediscovery.core.CloudMapCommands;
 import io.gantry.control.services.servicediscovery.core.CloudMapIds;
@@ -24,21 +22,17 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.servicediscovery.model.CreateServiceRequest;
 import software.amazon.awssdk.services.servicediscovery.model.CreateServiceResponse;
 import software.amazon.awssdk.services.servicediscovery.model.DeleteServiceAttributesRequest;
-import software.amazon.awssdk.services.servicediscovery.model.DeleteServiceAttributesResponse;
 import software.amazon.awssdk.services.servicediscovery.model.DeleteServiceRequest;
-import software.amazon.awssdk.services.servicediscovery.model.DeleteServiceResponse;
 import software.amazon.awssdk.services.servicediscovery.model.DnsConfig;
 import software.amazon.awssdk.services.servicediscovery.model.DnsRecord;
 import software.amazon.awssdk.services.servicediscovery.model.GetServiceAttributesRequest;
 import software.amazon.awssdk.services.servicediscovery.model.GetServiceAttributesResponse;
 import software.amazon.awssdk.services.servicediscovery.model.GetServiceRequest;
 import software.amazon.awssdk.services.servicediscovery.model.GetServiceResponse;
-import software.amazon.awssdk.services.servicediscovery.model.HealthCheckConfig;
 import software.amazon.awssdk.services.servicediscovery.model.HealthCheckCustomConfig;
 import software.amazon.awssdk.services.servicediscovery.model.ListServicesRequest;
 import software.amazon.awssdk.services.servicediscovery.model.ListServicesResponse;
@@ -47,16 +41,13 @@ import software.amazon.awssdk.services.servicediscovery.model.NamespaceType;
 import software.amazon.awssdk.services.servicediscovery.model.RoutingPolicy;
 import software.amazon.awssdk.services.servicediscovery.model.Service;
 import software.amazon.awssdk.services.servicediscovery.model.ServiceChange;
-import software.amazon.awssdk.services.servicediscovery.model.ServiceFilterName;
 import software.amazon.awssdk.services.servicediscovery.model.ServiceSummary;
 import software.amazon.awssdk.services.servicediscovery.model.ServiceType;
 import software.amazon.awssdk.services.servicediscovery.model.UpdateServiceAttributesRequest;
-import software.amazon.awssdk.services.servicediscovery.model.UpdateServiceAttributesResponse;
 import software.amazon.awssdk.services.servicediscovery.model.UpdateServiceRequest;
-import software.amazon.awssdk.services.servicediscovery.model.UpdateServiceResponse;
 
 /** Serves services and their attributes. */
-final class ServiceApi {
+final class CloudMapServiceApi {
     private static final int MAX_ATTRIBUTES = 30;
     private static final int MAX_DOMAIN_NAME_LENGTH = 253;
     private static final Set<List<String>> RECORD_TYPES =
@@ -69,34 +60,38 @@ final class ServiceApi {
                     List.of("AAAA", "SRV"),
                     List.of("A", "AAAA", "SRV"),
                     List.of("CNAME"));
+    static final String NO_HEALTH_CHECKS =
+            "Gantry does not run Route 53 health checks. Use HealthCheckCustomConfig instead of HealthCheckConfig.";
 
-    private ServiceApi() {}
+    private CloudMapServiceApi() {}
 
-    static void serve(Operations operations) {
-        operations
-                .writes(CreateServiceRequest.class, ServiceApi::create)
-                .writes(UpdateServiceRequest.class, ServiceApi::update)
-                .writes(DeleteServiceRequest.class, ServiceApi::delete)
-                .reads(GetServiceRequest.class, ServiceApi::get)
-                .reads(ListServicesRequest.class, ServiceApi::list)
-                .reads(GetServiceAttributesRequest.class, ServiceApi::getAttributes)
-                .writes(UpdateServiceAttributesRequest.class, ServiceApi::updateAttributes)
-                .writes(DeleteServiceAttributesRequest.class, ServiceApi::deleteAttributes);
-    }
-
-    /** The namespace may also be named in the DNS configuration; empty if it is in neither. */
-    static String namespaceOf(CreateServiceRequest request) {
-        String nested =
-                request.dnsConfig() == null
-                        ? ""
-                        : RequestMembers.text(request.dnsConfig(), "namespaceId");
-        return Objects.requireNonNullElse(request.namespaceId(), nested);
+    static void declare(ServiceApi service) {
+        // A new service has no id yet, so both it and its tags are authorized on its namespace.
+        service.write(CreateServiceRequest.class, CloudMapServiceApi::create)
+                .creates(NAMESPACE)
+                .idempotentBy("CreatorRequestId")
+                .rejects("HealthCheckConfig");
+        service.write(UpdateServiceRequest.class, CloudMapServiceApi::update)
+                .on(SERVICE)
+                .rejects("Service.HealthCheckConfig");
+        service.writeVoid(DeleteServiceRequest.class, SERVICE::delete).on(SERVICE);
+        service.read(GetServiceRequest.class, CloudMapServiceApi::get).on(SERVICE);
+        service.read(ListServicesRequest.class, CloudMapServiceApi::list);
+        service.read(GetServiceAttributesRequest.class, CloudMapServiceApi::getAttributes)
+                .on(SERVICE);
+        service.writeVoid(
+                        UpdateServiceAttributesRequest.class, CloudMapServiceApi::updateAttributes)
+                .on(SERVICE);
+        service.writeVoid(
+                        DeleteServiceAttributesRequest.class, CloudMapServiceApi::deleteAttributes)
+                .on(SERVICE);
     }
 
     private static SdkPojo create(RequestContext context, CreateServiceRequest request) {
-        require(!namespaceOf(request).isEmpty(), "NamespaceId is required.");
-        Namespace namespace = namespace(context, namespaceOf(request)).model().namespace();
-        rejectHealthCheck(request.healthCheckConfig());
+        INVALID.unless(
+                !RequestMembers.text(request, "NamespaceId", "DnsConfig.NamespaceId").isEmpty(),
+                "NamespaceId is required.");
+        Namespace namespace = NAMESPACE.get(context, request).model().namespace();
         Service.Builder draft =
                 Service.builder()
                         .name(request.name())
@@ -114,7 +109,7 @@ final class ServiceApi {
                 (ResourceCommands.Stored)
                         context.commit(
                                 new CloudMapCommands.CreateService(
-                                        draft.build(), TagApi.tagsOf(request)));
+                                        draft.build(), RequestMembers.tags(request)));
         return CreateServiceResponse.builder()
                 .service(describe(context, ((ServiceRow) stored.resource().model()).service()))
                 .build();
@@ -127,35 +122,29 @@ final class ServiceApi {
                 .build();
     }
 
-    private static void rejectHealthCheck(@Nullable HealthCheckConfig check) {
-        require(
-                check == null,
-                "Gantry does not run Route 53 health checks. Use HealthCheckCustomConfig instead of HealthCheckConfig.");
-    }
-
     @SuppressWarnings("deprecation") // Terraform sets and reads DnsConfig.NamespaceId.
     private static DnsConfig dnsConfig(CreateServiceRequest request, Namespace namespace) {
         DnsConfig given = request.dnsConfig();
-        require(
+        INVALID.unless(
                 namespace.type() != NamespaceType.HTTP && request.type() == null,
                 "An HTTP namespace or service cannot have a DnsConfig.");
-        require(
+        INVALID.unless(
                 given.namespaceId() == null
                         || CloudMapIds.idOf(given.namespaceId()).equals(namespace.id()),
                 "NamespaceId and DnsConfig.NamespaceId differ.");
-        require(
+        INVALID.unless(
                 request.name().length() + namespace.name().length() < MAX_DOMAIN_NAME_LENGTH,
                 "The names of the service and the namespace are too long for a domain name.");
         List<String> types = types(given.dnsRecords());
-        require(
+        INVALID.unless(
                 RECORD_TYPES.contains(types),
                 "DnsRecords must be one CNAME record, or at most one each of A, AAAA and SRV.");
         RoutingPolicy policy =
                 Objects.requireNonNullElse(given.routingPolicy(), RoutingPolicy.MULTIVALUE);
-        require(
+        INVALID.unless(
                 !types.contains("CNAME") || policy == RoutingPolicy.WEIGHTED,
                 "A CNAME record needs the WEIGHTED routing policy.");
-        require(
+        INVALID.unless(
                 !types.contains("CNAME") || !request.name().equals("."),
                 "A CNAME record cannot have the name of its namespace.");
         return given.toBuilder().namespaceId(namespace.id()).routingPolicy(policy).build();
@@ -166,35 +155,26 @@ final class ServiceApi {
     }
 
     private static SdkPojo update(RequestContext context, UpdateServiceRequest request) {
-        Service service = service(context, request.id()).model().service();
+        Service service = SERVICE.get(context, request).model().service();
         ServiceChange change = request.service();
-        rejectHealthCheck(change.healthCheckConfig());
         DnsConfig dns = service.dnsConfig();
         if (change.dnsConfig() != null) {
             List<DnsRecord> records = change.dnsConfig().dnsRecords();
             if (dns == null || !types(records).equals(types(dns.dnsRecords()))) {
-                throw invalid(
+                throw INVALID.apply(
                         "The types of a service's DNS records cannot be changed, only their TTL.");
             }
             dns = dns.toBuilder().dnsRecords(records).build();
         }
-        return UpdateServiceResponse.builder()
-                .operationId(
-                        operation(
-                                context,
-                                new CloudMapCommands.UpdateService(
-                                        service.id(), change.description(), dns)))
-                .build();
-    }
-
-    private static SdkPojo delete(RequestContext context, DeleteServiceRequest request) {
-        context.resources(SERVICES).delete(CloudMapIds.idOf(request.id()));
-        return DeleteServiceResponse.builder().build();
+        return operation(
+                context,
+                request,
+                new CloudMapCommands.UpdateService(service.id(), change.description(), dns));
     }
 
     private static SdkPojo get(RequestContext context, GetServiceRequest request) {
         return GetServiceResponse.builder()
-                .service(describe(context, service(context, request.id()).model().service()))
+                .service(describe(context, SERVICE.get(context, request).model().service()))
                 .build();
     }
 
@@ -210,53 +190,24 @@ final class ServiceApi {
 
     private static SdkPojo list(RequestContext context, ListServicesRequest request) {
         var page =
-                page(
-                        request,
-                        request.filters(),
-                        context.resources(SERVICES)
-                                .list("")
-                                .map(row -> row.model().service())
-                                .filter(
-                                        service ->
-                                                request.filters().stream()
-                                                        .allMatch(
-                                                                filter ->
-                                                                        matches(
-                                                                                filter.name()
-                                                                                                == ServiceFilterName
-                                                                                                        .NAMESPACE_ID
-                                                                                        ? service
-                                                                                                .namespaceId()
-                                                                                        : "SELF",
-                                                                                filter.condition(),
-                                                                                filter.values()))),
-                        Service::id);
+                filteredPage(request, SERVICE.list(context.scope()), CloudMapServiceApi::valueOf);
         return ListServicesResponse.builder()
-                .services(
-                        page.rows().stream().map(each -> summary(describe(context, each))).toList())
+                .services(page.map(row -> summary(describe(context, row.model().service()))))
                 .nextToken(page.nextToken())
                 .build();
     }
 
+    private static String valueOf(ServiceRow row, String filter) {
+        return filter.equals("NAMESPACE_ID") ? row.service().namespaceId() : "SELF";
+    }
+
     private static ServiceSummary summary(Service service) {
-        return ServiceSummary.builder()
-                .id(service.id())
-                .arn(service.arn())
-                .resourceOwner(service.resourceOwner())
-                .createdByAccount(service.createdByAccount())
-                .name(service.name())
-                .type(service.type())
-                .description(service.description())
-                .instanceCount(service.instanceCount())
-                .dnsConfig(service.dnsConfig())
-                .healthCheckCustomConfig(service.healthCheckCustomConfig())
-                .createDate(service.createDate())
-                .build();
+        return ModelCopy.into(ServiceSummary.builder(), service).build();
     }
 
     private static SdkPojo getAttributes(
             RequestContext context, GetServiceAttributesRequest request) {
-        ServiceRow row = service(context, request.serviceId()).model();
+        ServiceRow row = SERVICE.get(context, request).model();
         return GetServiceAttributesResponse.builder()
                 .serviceAttributes(
                         all ->
@@ -266,40 +217,33 @@ final class ServiceApi {
                 .build();
     }
 
-    private static SdkPojo updateAttributes(
+    private static void updateAttributes(
             RequestContext context, UpdateServiceAttributesRequest request) {
-        changeAttributes(
-                context,
-                request.serviceId(),
-                attributes -> attributes.putAll(request.attributes()));
-        return UpdateServiceAttributesResponse.builder().build();
+        changeAttributes(context, request, attributes -> attributes.putAll(request.attributes()));
     }
 
-    private static SdkPojo deleteAttributes(
+    private static void deleteAttributes(
             RequestContext context, DeleteServiceAttributesRequest request) {
         changeAttributes(
-                context,
-                request.serviceId(),
-                attributes -> request.attributes().forEach(attributes::remove));
-        return DeleteServiceAttributesResponse.builder().build();
+                context, request, attributes -> request.attributes().forEach(attributes::remove));
     }
 
     private static void changeAttributes(
-            RequestContext context, String service, Consumer<Map<String, String>> change) {
-        context.resources(SERVICES)
-                .update(
-                        CloudMapIds.idOf(service),
-                        row -> {
-                            var attributes = new TreeMap<>(row.model().attributes());
-                            change.accept(attributes);
-                            if (attributes.size() > MAX_ATTRIBUTES) {
-                                throw AwsErrors.of(
-                                        "ServiceAttributesLimitExceededException",
-                                        "A service can have at most %d attributes."
-                                                .formatted(MAX_ATTRIBUTES));
-                            }
-                            CloudMapRequests.validateAttributeLengths(attributes);
-                            return row.withModel(new ServiceRow(row.model().service(), attributes));
-                        });
+            RequestContext context, SdkPojo request, Consumer<Map<String, String>> change) {
+        SERVICE.update(
+                context,
+                request,
+                row -> {
+                    var attributes = new TreeMap<>(row.model().attributes());
+                    change.accept(attributes);
+                    if (attributes.size() > MAX_ATTRIBUTES) {
+                        throw AwsErrors.of(
+                                "ServiceAttributesLimitExceededException",
+                                "A service can have at most %d attributes."
+                                        .formatted(MAX_ATTRIBUTES));
+                    }
+                    CloudMapRequests.validateAttributeLengths(attributes);
+                    return row.withModel(new ServiceRow(row.model().service(), attributes));
+                });
     }
 }
