@@ -11,6 +11,7 @@ import io.gantry.control.aws.ServiceEvents;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Token;
 import io.gantry.control.services.eventbridge.controller.EventRouter;
 import io.gantry.control.services.eventbridge.controller.InvocationMetrics;
 import io.gantry.control.services.eventbridge.controller.Routed;
@@ -122,7 +123,12 @@ record EventApi(EventRouter router) {
             return failed("MalformedDetail", "Detail is malformed. " + e.getMessage());
         }
         NodeContext node = context.node();
-        UUID id = node.ids().uuid();
+        // A retry must report the id under which its first attempt queued the event.
+        Token call = context.log().part(part).call();
+        UUID id =
+                call == null
+                        ? node.ids().uuid()
+                        : UUID.nameUUIDFromBytes(call.toString().getBytes(StandardCharsets.UTF_8));
         long now = node.clock().nowMillis();
         ObjectNode event =
                 EventJson.envelope(
