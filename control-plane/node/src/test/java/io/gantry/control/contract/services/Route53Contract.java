@@ -49,6 +49,10 @@ final class Route53Contract extends ServiceContract<Route53Client> {
                     first = createVpc("10.1.0.0/16");
                     second = createVpc("10.2.0.0/16");
                 });
+        exempt(
+                "retry.invocation",
+                "ChangeResourceRecordSets|.*HostedZone",
+                "Each accepted call has a new change id. Route53Test checks the effect.");
         zones();
         records();
         associations();

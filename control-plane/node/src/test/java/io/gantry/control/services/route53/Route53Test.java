@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.dns.Zone;
 import io.gantry.common.wire.Fuzzer;
 import io.gantry.common.wire.Fuzzing;
+import io.gantry.common.wire.Identity;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.kernel.state.State;
@@ -14,6 +15,7 @@ import io.gantry.control.services.route53.core.ZoneRow;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.IntFunction;
@@ -24,14 +26,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Subnet;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
 import software.amazon.awssdk.services.route53.Route53Client;
+import software.amazon.awssdk.services.route53.model.AssociateVpcWithHostedZoneRequest;
 import software.amazon.awssdk.services.route53.model.Change;
 import software.amazon.awssdk.services.route53.model.ChangeInfo;
+import software.amazon.awssdk.services.route53.model.ChangeResourceRecordSetsRequest;
 import software.amazon.awssdk.services.route53.model.ChangeStatus;
+import software.amazon.awssdk.services.route53.model.CreateHostedZoneRequest;
+import software.amazon.awssdk.services.route53.model.DeleteHostedZoneRequest;
+import software.amazon.awssdk.services.route53.model.DisassociateVpcFromHostedZoneRequest;
 import software.amazon.awssdk.services.route53.model.HostedZone;
 import software.amazon.awssdk.services.route53.model.HostedZoneSummary;
 import software.amazon.awssdk.services.route53.model.ListResourceRecordSetsRequest;
@@ -432,5 +440,43 @@ final class Route53Test {
                         "shop.lb.test. 127.77.0.1",
                         "gantry-ns1.lb.test. 192.0.2.53");
         assertThat(renderer(OTHER_ACCOUNT).published("192.0.2.53")).isEmpty();
+    }
+
+    @Test
+    void aRetriedChangeSucceedsAndTakesEffectOnce() {
+        VPC first = vpc(TestNode.REGION);
+        VPC second = vpc(TestNode.REGION);
+        sendTwice(
+                CreateHostedZoneRequest.builder()
+                        .name("a.org")
+                        .callerReference("a")
+                        .vpc(first)
+                        .build());
+        assertThat(dns.listHostedZones().hostedZones()).hasSize(2);
+
+        var created = dns.listHostedZonesByName(r -> r.dnsName("a.org")).hostedZones().getFirst();
+        String id = created.id().replace("/hostedzone/", "");
+        sendTwice(AssociateVpcWithHostedZoneRequest.builder().hostedZoneId(id).vpc(second).build());
+        sendTwice(
+                DisassociateVpcFromHostedZoneRequest.builder().hostedZoneId(id).vpc(first).build());
+        assertThat(dns.getHostedZone(r -> r.id(id)).vpCs()).containsExactly(second);
+
+        sendTwice(DeleteHostedZoneRequest.builder().id(id).build());
+        assertThat(dns.listHostedZones().hostedZones()).hasSize(1);
+
+        Change create = change("CREATE", set("a.example.com", "A", "192.0.2.1"));
+        sendTwice(
+                ChangeResourceRecordSetsRequest.builder()
+                        .hostedZoneId(zone)
+                        .changeBatch(b -> b.changes(create))
+                        .build());
+        assertThat(listed()).containsOnlyOnce("a.example.com. A");
+    }
+
+    private void sendTwice(SdkPojo request) {
+        var caller = new Identity(TestNode.ACCOUNT, TestNode.REGION, "route53");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            node.dispatcher.call(caller, request, Map.of("amz-sdk-invocation-id", "repeated"));
+        }
     }
 }
