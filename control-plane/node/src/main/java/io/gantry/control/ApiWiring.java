@@ -24,9 +24,9 @@ import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorDownload;
 import io.gantry.control.services.ecs.agent.AcsEndpoint;
 import io.gantry.control.services.ecs.agent.telemetry.TcsEndpoint;
+import io.gantry.control.services.ecs.api.EcsApi;
+import io.gantry.control.services.ecs.api.SessionApi;
 import io.gantry.control.services.ecs.api.Throttle;
-import io.gantry.control.services.ecs.api.task.SessionApi;
-import io.gantry.control.services.ecs.core.gate.ActionClass;
 import io.gantry.control.services.ecs.stream.DataChannels;
 import io.gantry.control.services.ecs.stream.SessionMessenger;
 import io.gantry.control.services.ecs.stream.Streams;
@@ -139,11 +139,13 @@ final class ApiWiring {
     }
 
     private Dispatcher dispatcher() {
+        var ecs = new EcsApi(node.logic.ecs().context());
         return new Dispatcher(
                 authentication,
                 Modules.authorization(node.context, modules),
                 Throttle.of(
                                 config.throttling(),
+                                ecs.actionClasses(),
                                 caller -> Callers.realm(raft.state(), caller),
                                 node.clock,
                                 node.context.loops().patrol(),
@@ -155,7 +157,7 @@ final class ApiWiring {
                                         node.commands,
                                         node.clock,
                                         node.context.random(),
-                                        ActionClass.AGENT_MODIFY.operations())),
+                                        ecs.agentOperations())),
                 Modules.apis(modules),
                 observer());
     }

@@ -11,7 +11,6 @@ import io.gantry.control.Modules;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.auth.Callers;
-import io.gantry.control.services.ecs.api.EcsPermissions;
 import io.gantry.control.services.ecs.core.Lab;
 import io.gantry.control.services.ecs.core.reconcile.Reconciler;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -119,7 +118,7 @@ class SummaryTest {
         var caller = new Caller(new Identity(key, TestNode.REGION, "ecs", null, owner), _ -> null);
         new OperatorAccess(
                         new Authorizer(node.log, node.time, Modules.principals()),
-                        EcsPermissions.declare())
+                        Modules.permissions(node.logic.modules()))
                 .require(caller, "summary", () -> REQUEST);
     }
 }

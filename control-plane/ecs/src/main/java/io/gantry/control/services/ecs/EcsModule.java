@@ -3,12 +3,11 @@ package io.gantry.control.services.ecs;
 import io.gantry.common.model.VpcNetwork;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
-import io.gantry.common.wire.Api;
 import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.LogAccess;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.log.CommandLog;
@@ -21,7 +20,6 @@ import io.gantry.control.services.ecs.agent.ObservationBatcher;
 import io.gantry.control.services.ecs.agent.Sessions;
 import io.gantry.control.services.ecs.agent.telemetry.Telemetry;
 import io.gantry.control.services.ecs.api.EcsApi;
-import io.gantry.control.services.ecs.api.EcsPermissions;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.BalancerLoop;
@@ -127,13 +125,8 @@ public final class EcsModule implements ServiceModule {
     }
 
     @Override
-    public Permissions permissions() {
-        return EcsPermissions.declare();
-    }
-
-    @Override
-    public List<Api> apis() {
-        return List.of(new EcsApi(context).api());
+    public List<ServiceApi> services() {
+        return List.of(new EcsApi(context).service());
     }
 
     @Override

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.gantry.common.wire.Origin;
 import io.gantry.control.aws.core.FaultState;
 import io.gantry.control.aws.core.RequestFault;
-import io.gantry.control.services.ecs.core.gate.ActionClass;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -171,10 +170,5 @@ class FaultsOverHttpTest {
                                                         r.clusters(
                                                                 "arn:aws:ecs:us-east-1:1:cluster/shop"))))
                 .hasMessageContaining("f-1");
-    }
-
-    @Test
-    void eachOperationThatIsServedHasALimit() {
-        assertThat(node.api.operations()).allMatch(name -> ActionClass.of(name) != null);
     }
 }

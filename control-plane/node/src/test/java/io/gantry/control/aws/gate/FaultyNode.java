@@ -17,7 +17,6 @@ import io.gantry.control.services.ecs.api.EcsApi;
 import io.gantry.control.services.ecs.api.SingleReports;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.Endpoints;
-import io.gantry.control.services.ecs.core.gate.ActionClass;
 import io.vertx.core.Vertx;
 import java.net.URI;
 import java.time.Duration;
@@ -71,7 +70,8 @@ final class FaultyNode implements AutoCloseable {
                         new LocalLiveStore(),
                         clock,
                         Waiting.BLOCKING);
-        this.api = new EcsApi(context).api();
+        var declared = new EcsApi(context);
+        this.api = declared.api();
         this.http =
                 new HttpServer(
                         vertx,
@@ -85,7 +85,7 @@ final class FaultyNode implements AutoCloseable {
                                         log,
                                         clock,
                                         new Random(3),
-                                        ActionClass.AGENT_MODIFY.operations(),
+                                        declared.agentOperations(),
                                         pauses::add),
                                 List.of(api),
                                 (_, operation, code, nanos) ->

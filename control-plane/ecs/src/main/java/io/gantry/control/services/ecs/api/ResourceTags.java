@@ -95,12 +95,22 @@ final class ResourceTags {
         return ListTagsForResourceResponse.builder().tags(found.tags()).build();
     }
 
-    private static EcsException unknown(String arn) {
+    /** The tags that the handlers find for an ARN; null if it cannot name a resource. */
+    static @Nullable Tagged find(ClusterState state, String arn) {
+        try {
+            Taggable resource = resource(state, arn);
+            return resource == null ? null : Tagged.of(state, resource);
+        } catch (EcsException malformed) {
+            return null;
+        }
+    }
+
+    static EcsException unknown(String arn) {
         return ApiErrors.invalid("The specified resource was not found: " + arn);
     }
 
     /** The resource that a full name means; null if its id is one that nothing here has. */
-    static @Nullable Taggable resource(ClusterState state, String given) {
+    private static @Nullable Taggable resource(ClusterState state, String given) {
         Arn arn = Arn.parse(given);
         if (arn == null || !arn.service().equals("ecs")) {
             throw malformed();

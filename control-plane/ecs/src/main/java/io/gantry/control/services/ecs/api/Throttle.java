@@ -42,18 +42,21 @@ public final class Throttle implements Gate {
     private final LiveStore live;
     private final String node;
     private final Throttling throttling;
+    private final Map<String, ActionClass> classes;
     private final Function<Identity, @Nullable InstallationIdentity> realms;
     private final Map<Place, Meter> meters = new ConcurrentHashMap<>();
     private final AtomicBoolean telling = new AtomicBoolean();
 
     private Throttle(
             Throttling throttling,
+            Map<String, ActionClass> classes,
             Function<Identity, @Nullable InstallationIdentity> realms,
             Clock clock,
             Timers timers,
             LiveStore live,
             String node) {
         this.throttling = throttling;
+        this.classes = classes;
         this.realms = realms;
         this.clock = clock;
         this.timers = timers;
@@ -83,6 +86,7 @@ public final class Throttle implements Gate {
     /**
      * A gate that limits what it is told to.
      *
+     * @param classes see {@link EcsApi#actionClasses}
      * @param realms the region and the account whose limits count for somebody; nobody is held up
      *     where there are none yet
      * @param timers where the live store may be asked
@@ -90,6 +94,7 @@ public final class Throttle implements Gate {
      */
     public static Gate of(
             Throttling throttling,
+            Map<String, ActionClass> classes,
             Function<Identity, @Nullable InstallationIdentity> realms,
             Clock clock,
             Timers timers,
@@ -98,7 +103,7 @@ public final class Throttle implements Gate {
         if (throttling.limits().isEmpty()) {
             return Gate.OPEN;
         }
-        var throttle = new Throttle(throttling, realms, clock, timers, live, node);
+        var throttle = new Throttle(throttling, classes, realms, clock, timers, live, node);
         live.subscribeTaken(throttle::hear);
         return throttle;
     }
@@ -136,7 +141,7 @@ public final class Throttle implements Gate {
     @Override
     public Passage admit(Visit visit) {
         boolean ecs = visit.api().signingName().equals("ecs");
-        ActionClass actions = ecs ? ActionClass.of(visit.operation()) : null;
+        ActionClass actions = ecs ? classes.get(visit.operation()) : null;
         InstallationIdentity realm = realms.apply(visit.caller().identity());
         if (actions == null || realm == null || !throttling.limits().containsKey(actions)) {
             return Passage.FREE;

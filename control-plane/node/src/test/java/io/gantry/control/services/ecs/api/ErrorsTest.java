@@ -13,7 +13,6 @@ import io.gantry.control.TestNode;
 import io.gantry.control.services.ecs.api.Story.Call;
 import io.gantry.control.services.ecs.api.Story.Chapter;
 import io.gantry.control.services.ecs.api.instance.AgentModel;
-import io.gantry.control.services.ecs.api.task.SessionApi;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

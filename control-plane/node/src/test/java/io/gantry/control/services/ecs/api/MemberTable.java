@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.api;
 import io.gantry.control.services.ecs.api.Story.Chapter;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -182,5 +183,52 @@ final class MemberTable {
                 };
         String separator = outcome.kind() == Trial.Kind.REFUSED ? " " : "; ";
         return outcome.detail().isEmpty() ? words : words + separator + outcome.detail();
+    }
+
+    /** The members whose declared rule contradicts what the requests and the notes show. */
+    List<String> wrongDeclarations() {
+        var wrong = new ArrayList<String>();
+        for (var operation : new Office().api.service().operations()) {
+            var unseen =
+                    new TreeMap<>(
+                            operation
+                                    .members()
+                                    .of(MemberPath.request(operation.name()).newBuilder()));
+            var rules = new HashMap<MemberPath, String>();
+            for (var each : found.get(operation.name()).entrySet()) {
+                MemberPath path = each.getKey();
+                String own = unseen.remove(path.toString());
+                String rule = own == null ? rules.get(path.parent()) : own;
+                rules.put(path, rule);
+                String seen = words(path, each.getValue());
+                if (!agrees(path, seen, rule)) {
+                    wrong.add(
+                            "%s %s: declared %s, seen %s"
+                                    .formatted(operation.name(), path, rule, seen));
+                }
+            }
+            unseen.keySet().forEach(path -> wrong.add(operation.name() + " has no member " + path));
+        }
+        return wrong;
+    }
+
+    private static boolean agrees(MemberPath path, String seen, String rule) {
+        if (seen.equals("refused")) {
+            return rule.equals("rejected");
+        }
+        if (seen.contains("refused: ")) {
+            return rule.startsWith("only ")
+                    && path.member().knownValues().stream()
+                            .map(value -> '`' + value + '`')
+                            .allMatch(value -> rule.contains(value) != seen.contains(value));
+        }
+        if (seen.contains("refused")) {
+            return rule.startsWith("only ");
+        }
+        if (seen.matches("(shown;|shown nowhere|stored|not looked at|acknowledged|checked;).*")) {
+            return rule.equals("without effect");
+        }
+        // Being shown can be all that a member is for, as with an exit code.
+        return rule.equals("acted on") || (seen.equals("shown") && rule.equals("without effect"));
     }
 }

@@ -43,6 +43,11 @@ class MembersTest {
     }
 
     @Test
+    void theDeclarationsAreTrue() {
+        assertThat(MEMBERS.wrongDeclarations()).isEmpty();
+    }
+
+    @Test
     void whatIsNotServedIsRefusedByName() {
         var office = new Office();
         assertThat(MemberTable.notServed())

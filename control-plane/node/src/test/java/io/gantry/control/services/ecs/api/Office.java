@@ -23,7 +23,6 @@ import io.gantry.control.services.codedeploy.api.DeployApi;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.api.task.CommandSessions;
-import io.gantry.control.services.ecs.api.task.SessionApi;
 import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.ConnectWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
@@ -121,7 +120,9 @@ final class Office {
                                                                 URI.create(
                                                                         "http://hooks.test/check"))))
                                         .api(),
-                                new StsApi(log, new Authorizer(log, time, List.of())).api()),
+                                new StsApi(log, new Authorizer(log, time, List.of()))
+                                        .service()
+                                        .protocol()),
                         (_, _, code, _) -> codes.merge(code, 1, Integer::sum));
         this.ecs = client(EcsClient.builder(), "us-east-1", "AKIA");
         this.sts = client(StsClient.builder(), "us-east-1", "AKIA");

@@ -32,6 +32,7 @@ class ThrottleTest {
     private Gate throttle(Throttling throttling, String node) {
         return Throttle.of(
                 throttling,
+                new Office().api.actionClasses(),
                 caller ->
                         caller.region().isEmpty()
                                 ? null
@@ -128,5 +129,11 @@ class ThrottleTest {
     @Test
     void nothingStandsInTheWayWhenItIsOff() {
         assertThat(throttle(Throttling.OFF, "n1")).isSameAs(Gate.OPEN);
+    }
+
+    @Test
+    void eachOperationThatIsServedHasALimit() {
+        EcsApi api = new Office().api;
+        assertThat(api.actionClasses()).containsOnlyKeys(api.api().operations());
     }
 }

@@ -9,6 +9,8 @@ import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.RoleSession;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.auth.Principal;
 import io.gantry.control.aws.auth.RequestKeys;
 import io.gantry.control.aws.auth.RoleKeys;
@@ -91,13 +93,30 @@ public final class RoleSessions {
         this.tokens = tokens;
     }
 
-    public AssumeRoleResponse assume(Caller caller, AssumeRoleRequest request) {
-        rejectIf(
-                request.serialNumber() != null || request.tokenCode() != null,
-                "MFA is not supported.");
-        rejectIf(request.sourceIdentity() != null, "SourceIdentity is not supported.");
-        rejectIf(!request.transitiveTagKeys().isEmpty(), "TransitiveTagKeys is not supported.");
-        rejectIf(!request.providedContexts().isEmpty(), "ProvidedContexts is not supported.");
+    /** The handlers authorize, because a role's trust policy takes part in the decision. */
+    public void declare(ServiceApi service) {
+        service.redacts(Credentials.class, "SessionToken")
+                .rejectsWith(member -> AwsErrors.of("ValidationError", unsupported(member)));
+        service.serve(AssumeRoleRequest.class, Operation.Level.WRITE, this::assume)
+                .authorizedByHandler()
+                .rejects("SerialNumber", "TokenCode", "SourceIdentity")
+                .rejects("TransitiveTagKeys", "ProvidedContexts")
+                .withoutEffect("MinimumSessionTokenSize");
+        service.serveUnsigned(AssumeRoleWithWebIdentityRequest.class, this::assumeWithWebIdentity)
+                .rejects("ProviderId")
+                .withoutEffect("MinimumSessionTokenSize");
+    }
+
+    private static String unsupported(String member) {
+        return switch (member) {
+            case "SerialNumber", "TokenCode" -> "MFA is not supported.";
+            case "ProviderId" -> "ProviderId is not supported: use an OpenID Connect token.";
+            default -> member + " is not supported.";
+        };
+    }
+
+    private AssumeRoleResponse assume(Caller caller, AssumeRoleRequest request) {
+
         Map<String, String> tags = tags(request.tags());
         Target target = target(request.roleArn());
         Principal principal = authorizer.principal(target.root(), caller.identity());
@@ -140,11 +159,9 @@ public final class RoleSessions {
                 .build();
     }
 
-    public AssumeRoleWithWebIdentityResponse assumeWithWebIdentity(
+    private AssumeRoleWithWebIdentityResponse assumeWithWebIdentity(
             Caller caller, AssumeRoleWithWebIdentityRequest request) {
-        rejectIf(
-                request.providerId() != null,
-                "ProviderId is not supported: use an OpenID Connect token.");
+
         Target target = target(request.roleArn());
         WebIdentity identity =
                 tokens.verify(

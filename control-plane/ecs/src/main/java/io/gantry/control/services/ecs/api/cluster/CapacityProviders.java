@@ -5,7 +5,6 @@ import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.CapacityStrategyRules;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.EcsRequest;
-import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.common.Refs;
 import io.gantry.control.services.ecs.api.common.Tags;
 import io.gantry.control.services.ecs.api.common.Views;
@@ -56,11 +55,6 @@ public final class CapacityProviders {
 
     public CreateCapacityProviderResponse create(CreateCapacityProviderRequest request) {
         checkName(request.name());
-        Members.refuseAllBut(
-                Set.of("name", "autoScalingGroupProvider", "tags"),
-                request,
-                "",
-                ApiErrors::invalid);
         AutoScalingGroupProvider group = request.autoScalingGroupProvider();
         quorum.accept(
                 new ClusterCommand.CreateCapacityProvider(
@@ -104,8 +98,6 @@ public final class CapacityProviders {
 
     public UpdateCapacityProviderResponse update(UpdateCapacityProviderRequest request) {
         String name = changeable(request.name());
-        Members.refuseAllBut(
-                Set.of("name", "autoScalingGroupProvider"), request, "", ApiErrors::invalid);
         if (request.autoScalingGroupProvider() == null) {
             throw ApiErrors.invalid("autoScalingGroupProvider can not be null.");
         }
@@ -119,7 +111,6 @@ public final class CapacityProviders {
 
     public DeleteCapacityProviderResponse delete(DeleteCapacityProviderRequest request) {
         String name = changeable(request.capacityProvider());
-        Members.refuseAllBut(Set.of("capacityProvider"), request, "", ApiErrors::invalid);
         quorum.accept(new ClusterCommand.DeleteCapacityProvider(name));
         return DeleteCapacityProviderResponse.builder().capacityProvider(view(name, true)).build();
     }

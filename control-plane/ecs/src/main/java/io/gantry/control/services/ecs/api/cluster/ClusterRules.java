@@ -3,7 +3,6 @@ package io.gantry.control.services.ecs.api.cluster;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.Members;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ClusterConfiguration;
 import software.amazon.awssdk.services.ecs.model.ClusterSetting;
@@ -57,8 +56,6 @@ final class ClusterRules {
         if (given == null) {
             return null;
         }
-        Members.refuseAllBut(
-                Set.of("executeCommandConfiguration"), given, "configuration.", ApiErrors::invalid);
         ExecuteCommandConfiguration execute = given.executeCommandConfiguration();
         if (execute == null) {
             return given;
@@ -71,7 +68,6 @@ final class ClusterRules {
         if ("OVERRIDE".equals(execute.loggingAsString())) {
             throw Members.unsupported(path + "logging", "OVERRIDE", ApiErrors::invalid);
         }
-        Members.refuseAllBut(Set.of("logging"), execute, path, ApiErrors::invalid);
         return given;
     }
 }

@@ -1,7 +1,6 @@
 package io.gantry.control.services.ecs.api.common;
 
-import java.util.Collection;
-import java.util.Map;
+import io.gantry.control.aws.RequestMembers;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,16 +47,16 @@ public final class Members {
 
     /** Whether a value asks for nothing, such as false or a structure without any members. */
     public static boolean isNothing(@Nullable Object value) {
-        return switch (value) {
-            case null -> true;
-            case Boolean choice -> !choice;
-            case String text -> text.isEmpty();
-            case Collection<?> elements -> elements.isEmpty();
-            case Map<?, ?> entries -> entries.isEmpty();
-            case SdkPojo pojo ->
-                    pojo.sdkFields().stream()
-                            .allMatch(field -> isNothing(field.getValueOrDefault(pojo)));
-            default -> false;
-        };
+        return RequestMembers.isEmpty(value);
+    }
+
+    /** Throws if one of these members is set. */
+    public static void reject(
+            SdkPojo owner, String path, Function<String, EcsException> error, String... names) {
+        for (String name : names) {
+            if (!isNothing(RequestMembers.valueOf(owner, name))) {
+                throw unsupported(path + name, error);
+            }
+        }
     }
 }

@@ -1,40 +1,48 @@
 package io.gantry.control.services.ecs.api.common;
 
+import io.gantry.control.aws.ErrorType;
+import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.services.ecs.core.state.GantryTag;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.ecs.model.Tag;
 
 /** The rules for tags. Lengths and characters are checked with the rest of a request's model. */
 public final class Tags {
-    private static final int MOST = 50;
-    private static final String RESERVED = "aws:";
+    private static final ErrorType INVALID = new ErrorType("InvalidParameterException");
+    public static final TagRules RULES =
+            new TagRules("ecs:TagResource", INVALID).repeatedKey(INVALID);
 
     private Tags() {}
 
     /** Tags that a user may set on a resource of some kind. */
     public static List<Tag> checked(List<Tag> given, GantryTag.Place place) {
-        if (given.size() > MOST) {
-            throw ApiErrors.invalid("The number of tags must not exceed " + MOST + ".");
-        }
-        Set<String> keys = new HashSet<>();
         for (Tag tag : given) {
-            String key = tag.key();
-            checkKey(key);
+            checkKey(tag.key());
             String complaint = GantryTag.complaint(tag, place);
             if (complaint != null) {
                 throw ApiErrors.invalid(complaint);
             }
-            if (!keys.add(key)) {
-                throw ApiErrors.invalid("Duplicate tag key '" + key + "'.");
-            }
         }
-        return given.stream().map(tag -> tag.value() == null ? tag(tag.key(), "") : tag).toList();
+        List<Tag> tags =
+                given.stream().map(tag -> tag.value() == null ? tag(tag.key(), "") : tag).toList();
+        try {
+            RULES.validate(tags.stream().map(tag -> Map.entry(tag.key(), tag.value())).toList());
+        } catch (AwsServiceException invalid) {
+            throw ApiErrors.invalid(invalid.awsErrorDetails().errorMessage());
+        }
+        return tags;
+    }
+
+    public static Map<String, String> asMap(List<Tag> tags) {
+        var map = new HashMap<String, String>();
+        tags.forEach(tag -> map.put(tag.key(), Objects.requireNonNullElse(tag.value(), "")));
+        return map;
     }
 
     /** Throws unless a user may set or remove a tag of this key. */
@@ -42,7 +50,7 @@ public final class Tags {
         if (key == null || key.isEmpty()) {
             throw ApiErrors.invalid("The tag key must not be null or empty.");
         }
-        if (key.toLowerCase(Locale.ROOT).startsWith(RESERVED)) {
+        if (TagRules.isReserved(key)) {
             throw ApiErrors.invalid("Tag keys that begin with 'aws:' are reserved: '" + key + "'.");
         }
     }

@@ -13,7 +13,6 @@ import io.gantry.control.services.ecs.core.state.ManagedDefinition;
 import io.gantry.control.services.ecs.core.state.ManagedDeployment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.ecs.model.DaemonAlarmConfiguration;
 import software.amazon.awssdk.services.ecs.model.DaemonDeploymentConfiguration;
 import software.amazon.awssdk.services.ecs.model.DaemonPropagateTags;
 
@@ -96,11 +95,6 @@ final class ManagedDaemonRules {
     private static DaemonDeploymentConfiguration configuration(
             @Nullable DaemonDeploymentConfiguration given) {
         var configuration = given == null ? DaemonDeploymentConfiguration.builder().build() : given;
-        DaemonAlarmConfiguration alarms = configuration.alarms();
-        if (alarms != null
-                && (Boolean.TRUE.equals(alarms.enable()) || !alarms.alarmNames().isEmpty())) {
-            throw Members.unsupported("deploymentConfiguration.alarms", ApiErrors::invalid);
-        }
         Double percent = configuration.drainPercent();
         if (percent != null && !(percent >= 0 && percent <= MOST_PERCENT)) {
             throw ApiErrors.invalid("drainPercent must be between 0.0 and 100.0.");
@@ -113,7 +107,7 @@ final class ManagedDaemonRules {
         return DaemonDeploymentConfiguration.builder()
                 .drainPercent(percent == null ? ManagedDeployment.DRAIN_PERCENT : percent)
                 .bakeTimeInMinutes(minutes == null ? 0 : minutes)
-                .alarms(alarms)
+                .alarms(configuration.alarms())
                 .build();
     }
 }

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.api.definition;
 
 import io.gantry.control.services.ecs.api.common.ApiErrors;
+import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.common.Refs;
 import io.gantry.control.services.ecs.api.common.Roles;
 import io.gantry.control.services.ecs.api.common.ValidationErrors;
@@ -29,49 +30,6 @@ final class ContainerRules {
             Pattern.compile(
                     "arn:aws[a-z-]*:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[\\w/+=.@!-]{1,519}"
                             + "|[\\w/+=.@!-]{1,512}");
-    private static final Set<String> SUPPORTED =
-            Set.of(
-                    "name",
-                    "image",
-                    "cpu",
-                    "memory",
-                    "memoryReservation",
-                    "links",
-                    "portMappings",
-                    "essential",
-                    "entryPoint",
-                    "command",
-                    "environment",
-                    "secrets",
-                    "mountPoints",
-                    "volumesFrom",
-                    "linuxParameters",
-                    "dependsOn",
-                    "startTimeout",
-                    "stopTimeout",
-                    "versionConsistency",
-                    "hostname",
-                    "user",
-                    "workingDirectory",
-                    "disableNetworking",
-                    "privileged",
-                    "readonlyRootFilesystem",
-                    "dnsServers",
-                    "dnsSearchDomains",
-                    "extraHosts",
-                    "dockerSecurityOptions",
-                    "interactive",
-                    "pseudoTerminal",
-                    "dockerLabels",
-                    "ulimits",
-                    "logConfiguration",
-                    "firelensConfiguration",
-                    "healthCheck",
-                    "systemControls",
-                    "restartPolicy",
-                    "environmentFiles",
-                    "repositoryCredentials",
-                    "resourceRequirements");
 
     private final ContainerDefinition container;
     private final RegisterTaskDefinitionRequest task;
@@ -109,7 +67,7 @@ final class ContainerRules {
 
     /** The container with what was left out. */
     ContainerDefinition check() {
-        complaints.refuseAllBut(SUPPORTED, container, "");
+        Members.reject(container, complaints.path(), complaints.error(), "credentialSpecs");
         image();
         registry(container.repositoryCredentials());
         sizes();

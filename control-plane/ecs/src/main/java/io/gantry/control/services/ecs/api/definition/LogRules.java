@@ -89,8 +89,6 @@ final class LogRules {
         if (logging == null) {
             return;
         }
-        complaints.refuseAllBut(
-                Set.of("logDriver", "options", "secretOptions"), logging, "logConfiguration.");
         String driver = logging.logDriverAsString();
         if (FirelensOptions.DRIVER.equals(driver)) {
             // Its options depend on the router; FirelensRules validates them.

@@ -2,7 +2,6 @@ package io.gantry.control.services.ecs.api.definition;
 
 import io.gantry.control.aws.JsonForm;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
-import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.common.Roles;
 import io.gantry.control.services.ecs.api.common.Sizes;
 import io.gantry.control.services.ecs.api.common.ValidationErrors;
@@ -10,7 +9,6 @@ import io.gantry.control.services.ecs.core.state.Overridden;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.ContainerOverride;
@@ -21,24 +19,6 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 /** What a request may change of the task definition that it starts tasks from. */
 public final class Overrides {
     private static final int MOST_BYTES = 8_192;
-    private static final Set<String> TASK_MEMBERS =
-            Set.of(
-                    "containerOverrides",
-                    "cpu",
-                    "memory",
-                    "taskRoleArn",
-                    "executionRoleArn",
-                    "ephemeralStorage");
-    private static final Set<String> CONTAINER_MEMBERS =
-            Set.of(
-                    "name",
-                    "command",
-                    "environment",
-                    "environmentFiles",
-                    "cpu",
-                    "memory",
-                    "memoryReservation",
-                    "resourceRequirements");
 
     private Overrides() {}
 
@@ -48,7 +28,6 @@ public final class Overrides {
             return TaskOverride.builder().build();
         }
         TaskOverride given = said(overrides);
-        Members.refuseAllBut(TASK_MEMBERS, given, "overrides.", ApiErrors::invalid);
         Map<String, ContainerDefinition> containers = new HashMap<>();
         definition.containerDefinitions().forEach(each -> containers.put(each.name(), each));
         for (ContainerOverride change : given.containerOverrides()) {
@@ -106,7 +85,6 @@ public final class Overrides {
                             + " is not a container in the TaskDefinition.");
         }
         ValidationErrors complaints = ValidationErrors.ofOverride(change.name());
-        complaints.refuseAllBut(CONTAINER_MEMBERS, change, "");
         complaints.atLeast("cpu", change.cpu(), 0);
         complaints.atLeast("memory", change.memory(), ContainerRules.LEAST_MEMORY_MIB);
         complaints.atLeast(

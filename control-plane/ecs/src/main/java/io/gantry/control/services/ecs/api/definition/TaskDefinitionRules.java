@@ -28,24 +28,6 @@ import software.amazon.awssdk.services.ecs.model.TaskOverride;
 public final class TaskDefinitionRules {
     private static final int MOST_CONTAINERS = 10;
     private static final int MOST_BYTES = 65_536;
-    private static final Set<String> SUPPORTED =
-            Set.of(
-                    "family",
-                    "taskRoleArn",
-                    "executionRoleArn",
-                    "networkMode",
-                    "containerDefinitions",
-                    "volumes",
-                    "requiresCompatibilities",
-                    "cpu",
-                    "memory",
-                    "tags",
-                    "pidMode",
-                    "ipcMode",
-                    "runtimePlatform",
-                    "ephemeralStorage",
-                    "enableFaultInjection",
-                    "placementConstraints");
 
     private final RegisterTaskDefinitionRequest request;
 
@@ -91,7 +73,8 @@ public final class TaskDefinitionRules {
         containers();
         Placement.checkOwn(request.placementConstraints());
         ApiErrors.checkModel(request, ApiErrors::client);
-        Members.refuseAllBut(SUPPORTED, request, "", ApiErrors::client);
+        Members.reject(
+                request, "", ApiErrors::client, "proxyConfiguration", "inferenceAccelerators");
         supportedValues();
         Roles.check(Roles.given(request.taskRoleArn()), ApiErrors::client);
         Roles.check(Roles.given(request.executionRoleArn()), ApiErrors::client);

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerStateChange;
 import software.amazon.awssdk.services.ecs.model.DiscoverPollEndpointResponse;
 import software.amazon.awssdk.services.ecs.model.NetworkBinding;
+import software.amazon.awssdk.services.ecs.model.RegisterContainerInstanceResponse;
 import software.amazon.awssdk.services.ecs.model.SubmitAttachmentStateChangesRequest;
 import software.amazon.awssdk.services.ecs.model.SubmitAttachmentStateChangesResponse;
 import software.amazon.awssdk.services.ecs.model.SubmitContainerStateChangeRequest;
@@ -43,14 +44,22 @@ public final class Agents {
 
     private final ApiContext context;
     private final EcsRequest quorum;
+    private final Caller caller;
 
-    public Agents(ApiContext context, EcsRequest quorum) {
+    public Agents(ApiContext context, EcsRequest quorum, Caller caller) {
         this.context = context;
         this.quorum = quorum;
+        this.caller = caller;
+    }
+
+    public RegisterContainerInstanceResponse register(
+            AgentModel.RegisterContainerInstanceRequest request) {
+        return new ContainerInstances(context, quorum)
+                .register(request, caller.identity().accessKey());
     }
 
     /** An agent that asks over TLS is given URLs with TLS. */
-    public DiscoverPollEndpointResponse discover(Caller caller) {
+    public DiscoverPollEndpointResponse discover() {
         String scheme = "https".equals(caller.header(HttpRequest.SCHEME)) ? "https:" : "http:";
         return DiscoverPollEndpointResponse.builder()
                 .endpoint(context.endpoints().agents().replaceFirst("^http:", scheme))

@@ -1,11 +1,9 @@
 package io.gantry.control.services.ecs.api.service;
 
 import io.gantry.control.services.ecs.api.common.ApiErrors;
-import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.core.rollout.Breaker;
 import io.gantry.control.services.ecs.core.rollout.Stages;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.DeploymentCircuitBreaker;
 import software.amazon.awssdk.services.ecs.model.DeploymentConfiguration;
@@ -21,18 +19,6 @@ final class DeploymentRules {
     private static final int MAX_ALARMS = 100;
     private static final int MOST_BAKE_MINUTES = 1_440;
     private static final String PATH = "deploymentConfiguration.";
-    private static final Set<String> KNOWN =
-            Set.of(
-                    "maximumPercent",
-                    "minimumHealthyPercent",
-                    "strategy",
-                    "bakeTimeInMinutes",
-                    "deploymentCircuitBreaker",
-                    "alarms",
-                    "lifecycleHooks",
-                    "linearConfiguration",
-                    "canaryConfiguration",
-                    "earlySuccessCriteria");
 
     private DeploymentRules() {}
 
@@ -52,7 +38,6 @@ final class DeploymentRules {
         if (given == null) {
             return before;
         }
-        Members.refuseAllBut(KNOWN, given, PATH, ApiErrors::invalid);
         DeploymentConfiguration.Builder merged = before.toBuilder();
         if (given.maximumPercent() != null) {
             merged.maximumPercent(given.maximumPercent());

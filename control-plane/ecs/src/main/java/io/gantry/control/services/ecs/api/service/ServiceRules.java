@@ -5,7 +5,6 @@ import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.common.Placement;
 import io.gantry.control.services.ecs.api.common.Refs;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.AvailabilityZoneRebalancing;
@@ -21,58 +20,6 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 final class ServiceRules {
     /** ECS's quota; it also keeps counts far from overflowing. */
     static final int MOST_TASKS = 5_000;
-
-    private static final Set<String> CREATE =
-            Set.of(
-                    "cluster",
-                    "serviceName",
-                    "taskDefinition",
-                    "availabilityZoneRebalancing",
-                    "desiredCount",
-                    "clientToken",
-                    "role",
-                    "launchType",
-                    "networkConfiguration",
-                    "loadBalancers",
-                    "serviceConnectConfiguration",
-                    "serviceRegistries",
-                    "capacityProviderStrategy",
-                    "platformVersion",
-                    "deploymentConfiguration",
-                    "placementConstraints",
-                    "placementStrategy",
-                    "healthCheckGracePeriodSeconds",
-                    "schedulingStrategy",
-                    "deploymentController",
-                    "tags",
-                    "enableECSManagedTags",
-                    "enableExecuteCommand",
-                    "volumeConfigurations",
-                    "propagateTags");
-
-    private static final Set<String> UPDATE =
-            Set.of(
-                    "cluster",
-                    "service",
-                    "networkConfiguration",
-                    "loadBalancers",
-                    "serviceConnectConfiguration",
-                    "serviceRegistries",
-                    "capacityProviderStrategy",
-                    "platformVersion",
-                    "desiredCount",
-                    "taskDefinition",
-                    "deploymentConfiguration",
-                    "availabilityZoneRebalancing",
-                    "placementConstraints",
-                    "placementStrategy",
-                    "forceNewDeployment",
-                    "healthCheckGracePeriodSeconds",
-                    "deploymentController",
-                    "enableECSManagedTags",
-                    "enableExecuteCommand",
-                    "volumeConfigurations",
-                    "propagateTags");
 
     private ServiceRules() {}
 
@@ -101,7 +48,6 @@ final class ServiceRules {
             throw ApiErrors.invalid("TaskDefinition can not be blank.");
         }
         ApiErrors.checkModel(request, invalid);
-        Members.refuseAllBut(CREATE, request, "", invalid);
         if (!Members.isNothing(request.role()) && request.loadBalancers().isEmpty()) {
             throw ApiErrors.invalid("'role' is only valid for services that use load balancers.");
         }
@@ -120,7 +66,6 @@ final class ServiceRules {
 
     /** Everything about a change that can be said without looking at the state. */
     static void check(UpdateServiceRequest request) {
-        Members.refuseAllBut(UPDATE, request, "", ApiErrors::invalid);
         if (request.desiredCount() != null) {
             checkCount(request.desiredCount());
         }

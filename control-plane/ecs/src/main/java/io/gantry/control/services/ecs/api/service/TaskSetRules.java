@@ -2,10 +2,8 @@ package io.gantry.control.services.ecs.api.service;
 
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.CapacityChoice;
-import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.core.state.TaskSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.CreateTaskSetRequest;
 import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
@@ -16,27 +14,10 @@ import software.amazon.awssdk.services.ecs.model.Scale;
 final class TaskSetRules {
     private static final int FULL = 100;
 
-    private static final Set<String> CREATE =
-            Set.of(
-                    "service",
-                    "cluster",
-                    "externalId",
-                    "taskDefinition",
-                    "launchType",
-                    "networkConfiguration",
-                    "loadBalancers",
-                    "serviceRegistries",
-                    "capacityProviderStrategy",
-                    "platformVersion",
-                    "scale",
-                    "clientToken",
-                    "tags");
-
     private TaskSetRules() {}
 
     /** Everything about a new task set that can be said without looking at the state. */
     static void check(CreateTaskSetRequest request) {
-        Members.refuseAllBut(CREATE, request, "", ApiErrors::invalid);
         if (request.launchType() != null && !request.capacityProviderStrategy().isEmpty()) {
             throw ApiErrors.invalid(
                     "Specify either Launch Type or Capacity Provider Strategy, but not both.");

@@ -20,16 +20,16 @@ import software.amazon.awssdk.services.ecs.model.ExecuteCommandResponse;
 import software.amazon.awssdk.services.ecs.model.TargetNotConnectedException;
 
 /** Begins a session with a command in a container, for Amazon's plugin to connect to. */
-final class ExecuteCommand {
+public final class ExecuteCommand {
     private final ApiContext context;
     private final CommandSessions sessions;
 
-    ExecuteCommand(ApiContext context, CommandSessions sessions) {
+    public ExecuteCommand(ApiContext context, CommandSessions sessions) {
         this.context = context;
         this.sessions = sessions;
     }
 
-    ExecuteCommandResponse execute(Caller caller, ExecuteCommandRequest request) {
+    public ExecuteCommandResponse execute(Caller caller, ExecuteCommandRequest request) {
         ClusterState state = EcsRequest.reading(context.of(caller), caller).fresh();
         EcsArns names = EcsArns.of(state);
         var refs = new Refs(names);

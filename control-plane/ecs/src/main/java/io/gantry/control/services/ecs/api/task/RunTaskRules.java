@@ -3,7 +3,6 @@ package io.gantry.control.services.ecs.api.task;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.CapacityChoice;
 import io.gantry.control.services.ecs.api.common.LaunchVolumeRules;
-import io.gantry.control.services.ecs.api.common.Members;
 import io.gantry.control.services.ecs.api.common.NetworkRules;
 import io.gantry.control.services.ecs.api.common.Placement;
 import io.gantry.control.services.ecs.api.common.Tags;
@@ -18,7 +17,6 @@ import io.gantry.control.services.ecs.core.state.GantryTag;
 import io.gantry.control.services.ecs.core.state.Overridden;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
@@ -33,29 +31,6 @@ final class RunTaskRules {
     private static final int LONGEST_GROUP = 255;
     private static final int LONGEST_REFERENCE = 1_024;
     private static final Pattern STARTED_BY = Pattern.compile("[A-Za-z0-9/_-]{0,128}");
-
-    /** ECS shows a reference id nowhere: it is for the caller's own traces. */
-    private static final Set<String> SUPPORTED =
-            Set.of(
-                    "cluster",
-                    "capacityProviderStrategy",
-                    "platformVersion",
-                    "taskDefinition",
-                    "count",
-                    "clientToken",
-                    "enableECSManagedTags",
-                    "enableExecuteCommand",
-                    "group",
-                    "launchType",
-                    "networkConfiguration",
-                    "overrides",
-                    "placementConstraints",
-                    "placementStrategy",
-                    "propagateTags",
-                    "referenceId",
-                    "startedBy",
-                    "tags",
-                    "volumeConfigurations");
 
     private RunTaskRules() {}
 
@@ -75,7 +50,6 @@ final class RunTaskRules {
         Placement.launchType(request.launchTypeAsString(), ApiErrors::invalid);
         ApiErrors.checkModel(request, ApiErrors::invalid);
 
-        Members.refuseAllBut(SUPPORTED, request, "", ApiErrors::invalid);
         Placement.checkConstraints(request.placementConstraints());
         Placement.checkStrategies(request.placementStrategy());
         if (request.propagateTags() == PropagateTags.SERVICE) {

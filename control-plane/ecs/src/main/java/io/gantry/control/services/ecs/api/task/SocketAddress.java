@@ -7,12 +7,12 @@ import java.net.URI;
 import java.util.Locale;
 
 /** Where the client of a request reaches the installation again: where it has just done so. */
-final class SocketAddress {
+public final class SocketAddress {
 
     private SocketAddress() {}
 
     /** The beginning of a WebSocket's URL, up to the path. */
-    static String of(Caller caller, Endpoints endpoints) {
+    public static String of(Caller caller, Endpoints endpoints) {
         URI known = URI.create(endpoints.agents());
         String given = caller.header("host");
         String host = given == null ? known.getRawAuthority() : given;

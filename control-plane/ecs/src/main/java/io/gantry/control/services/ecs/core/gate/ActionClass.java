@@ -1,12 +1,8 @@
 package io.gantry.control.services.ecs.core.gate;
 
-import io.gantry.common.check.Check;
 import io.gantry.control.aws.core.Limit;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,128 +13,33 @@ import org.jspecify.annotations.Nullable;
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/APIReference/request-throttling.html">Request
  *     throttling for the Amazon ECS API</a>
  */
-@SuppressWarnings("ImmutableEnumChecker") // its limit and its operations never change
+@SuppressWarnings("ImmutableEnumChecker") // its limit never changes
 public enum ActionClass {
-    CLUSTER_MODIFY(
-            new Limit(20, 1),
-            "CreateCluster",
-            "DeleteCluster",
-            "PutClusterCapacityProviders",
-            "UpdateCluster",
-            "UpdateClusterSettings"),
-    CLUSTER_READ(new Limit(50, 20), "DescribeClusters", "ListClusters"),
-    TASK_DEFINITION_MODIFY(
-            new Limit(20, 1),
-            "DeregisterTaskDefinition",
-            "RegisterTaskDefinition",
-            "RegisterDaemonTaskDefinition"),
-    TASK_DEFINITION_READ(
-            new Limit(50, 20),
-            "DescribeTaskDefinition",
-            "ListTaskDefinitions",
-            "ListTaskDefinitionFamilies",
-            "DescribeDaemonTaskDefinition",
-            "ListDaemonTaskDefinitions"),
-    TASK_DEFINITION_DELETE(new Limit(5, 1), "DeleteTaskDefinitions", "DeleteDaemonTaskDefinition"),
-    CAPACITY_PROVIDER_MODIFY(
-            new Limit(10, 1),
-            "CreateCapacityProvider",
-            "DeleteCapacityProvider",
-            "UpdateCapacityProvider"),
-    CAPACITY_PROVIDER_READ(new Limit(50, 20), "DescribeCapacityProviders"),
-    TAG_MODIFY(new Limit(20, 10), "TagResource", "UntagResource"),
-    TAG_READ(new Limit(50, 20), "ListTagsForResource"),
-    SETTING_MODIFY(
-            new Limit(10, 1),
-            "DeleteAccountSetting",
-            "PutAccountSetting",
-            "PutAccountSettingDefault"),
-    SETTING_READ(new Limit(50, 20), "ListAccountSettings"),
-    CLUSTER_RESOURCE_MODIFY(
-            new Limit(100, 40),
-            "DeleteAttributes",
-            "DeregisterContainerInstance",
-            "ExecuteCommand",
-            "PutAttributes",
-            "RunTask",
-            "StartTask",
-            "StopTask",
-            "UpdateContainerAgent",
-            "UpdateContainerInstancesState"),
-    CLUSTER_RESOURCE_READ(
-            new Limit(100, 20),
-            "DescribeContainerInstances",
-            "DescribeTasks",
-            "ListAttributes",
-            "ListContainerInstances",
-            "ListTasks"),
-    AGENT_MODIFY(
-            new Limit(200, 120),
-            "DiscoverPollEndpoint",
-            "RegisterContainerInstance",
-            "SubmitAttachmentStateChanges",
-            "SubmitContainerStateChange",
-            "SubmitTaskStateChange"),
-    SERVICE_MODIFY(
-            new Limit(50, 5),
-            "CreateService",
-            "DeleteService",
-            "UpdateService",
-            "ContinueServiceDeployment",
-            "StopServiceDeployment",
-            "CreateTaskSet",
-            "DeleteTaskSet",
-            "UpdateTaskSet",
-            "UpdateServicePrimaryTaskSet",
-            "CreateDaemon",
-            "DeleteDaemon",
-            "UpdateDaemon",
-            "CreateExpressGatewayService",
-            "DeleteExpressGatewayService",
-            "UpdateExpressGatewayService"),
-    SERVICE_READ(
-            new Limit(100, 20),
-            "DescribeServices",
-            "ListServices",
-            "DescribeTaskSets",
-            "DescribeDaemon",
-            "ListDaemons",
-            "DescribeExpressGatewayService"),
-    SERVICE_DEPLOYMENT_READ(
-            new Limit(50, 20),
-            "DescribeServiceDeployments",
-            "ListServiceDeployments",
-            "DescribeDaemonDeployments",
-            "ListDaemonDeployments"),
-    SERVICE_REVISION_READ(new Limit(50, 20), "DescribeServiceRevisions", "DescribeDaemonRevisions"),
-    TASK_PROTECTION(new Limit(200, 80), "UpdateTaskProtection", "GetTaskProtection"),
-    NAMESPACE_READ(new Limit(10, 1), "ListServicesByNamespace");
-
-    private static final Map<String, ActionClass> BY_OPERATION = new HashMap<>();
-
-    static {
-        for (ActionClass each : values()) {
-            for (String operation : each.operations) {
-                Check.that(BY_OPERATION.put(operation, each) == null, operation);
-            }
-        }
-    }
+    CLUSTER_MODIFY(20, 1),
+    CLUSTER_READ(50, 20),
+    TASK_DEFINITION_MODIFY(20, 1),
+    TASK_DEFINITION_READ(50, 20),
+    TASK_DEFINITION_DELETE(5, 1),
+    CAPACITY_PROVIDER_MODIFY(10, 1),
+    CAPACITY_PROVIDER_READ(50, 20),
+    TAG_MODIFY(20, 10),
+    TAG_READ(50, 20),
+    SETTING_MODIFY(10, 1),
+    SETTING_READ(50, 20),
+    CLUSTER_RESOURCE_MODIFY(100, 40),
+    CLUSTER_RESOURCE_READ(100, 20),
+    AGENT_MODIFY(200, 120),
+    SERVICE_MODIFY(50, 5),
+    SERVICE_READ(100, 20),
+    SERVICE_DEPLOYMENT_READ(50, 20),
+    SERVICE_REVISION_READ(50, 20),
+    TASK_PROTECTION(200, 80),
+    NAMESPACE_READ(10, 1);
 
     private final Limit limit;
-    private final Set<String> operations;
 
-    ActionClass(Limit limit, String... operations) {
-        this.limit = limit;
-        this.operations = Set.of(operations);
-    }
-
-    /** The class of an operation of ECS; null if there is no such operation. */
-    public static @Nullable ActionClass of(String operation) {
-        return BY_OPERATION.get(operation);
-    }
-
-    public Set<String> operations() {
-        return operations;
+    ActionClass(int burst, int perSecond) {
+        this.limit = new Limit(burst, perSecond);
     }
 
     /** That of ECS. */
