@@ -139,6 +139,15 @@ final class EcsContract extends ServiceContract<EcsClient> {
                 "auth.read-only",
                 "DiscoverPollEndpoint|GetTaskProtection",
                 "ReadOnlyAccess has only ecs:Describe* and ecs:List*.");
+        // Naming another cluster must not avoid the permission on that of the task.
+        write(
+                        c ->
+                                c.submitTaskStateChange(
+                                        r ->
+                                                r.cluster(the.cluster.get(1).name())
+                                                        .task(the.task.arn())
+                                                        .status("STOPPED")))
+                .on(the.cluster::arn);
         configure("Submit.*", e -> e.report().succeedsIfMissing());
     }
 
@@ -375,6 +384,10 @@ final class EcsContract extends ServiceContract<EcsClient> {
 
     /** ECS keeps most deleted resources for a while, with the status INACTIVE or STOPPED. */
     private void deletedResources() {
+        exempt(
+                "retry.invocation",
+                "DeleteAttributes|DeleteDaemon",
+                "They have no client token, so a repeated reply describes only what is left.");
         configure("(Tag|Untag|ListTagsFor)Resource", e -> e.notFound(EcsFixtures.INVALID));
         configure(
                 "(Tag|Untag)Resource@ecs:(task-set|daemon)",

@@ -4,7 +4,11 @@ import static io.gantry.control.services.ecs.api.EcsResource.CAPACITY_PROVIDER;
 import static io.gantry.control.services.ecs.api.EcsResource.CLUSTER;
 import static io.gantry.control.services.ecs.api.EcsResource.CONTAINER_INSTANCE;
 
+import io.gantry.common.model.TaskId;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.services.ecs.api.cluster.AccountSettings;
 import io.gantry.control.services.ecs.api.cluster.CapacityProviders;
 import io.gantry.control.services.ecs.api.cluster.Clusters;
@@ -14,7 +18,12 @@ import io.gantry.control.services.ecs.api.instance.Agents;
 import io.gantry.control.services.ecs.api.instance.Attributes;
 import io.gantry.control.services.ecs.api.instance.ContainerInstances;
 import io.gantry.control.services.ecs.core.gate.ActionClass;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.FargatePool;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.CreateCapacityProviderRequest;
 import software.amazon.awssdk.services.ecs.model.CreateClusterRequest;
 import software.amazon.awssdk.services.ecs.model.DeleteAccountSettingRequest;
@@ -188,26 +197,41 @@ final class ClusterOperations {
                 .level(Operation.Level.RESTRICTED_READ)
                 .withoutEffectBecause(
                         "every node serves every agent", "cluster", "containerInstance");
-        report(agents.write(SubmitTaskStateChangeRequest.class, Agents::task, CLUSTER::named))
+        report(
+                        agents.write(
+                                SubmitTaskStateChangeRequest.class,
+                                Agents::task,
+                                ClusterOperations::reporting))
                 .withoutEffect("attachments", "managedAgents");
         report(
                 agents.write(
                         SubmitContainerStateChangeRequest.class,
                         Agents::container,
-                        CLUSTER::named));
+                        ClusterOperations::reporting));
         report(
                         agents.write(
                                 SubmitAttachmentStateChangesRequest.class,
                                 Agents::attachments,
                                 CLUSTER::named))
-                .withoutEffect("attachments");
+                .withoutEffect("cluster", "attachments");
+    }
+
+    /** The handlers find a task by its id alone, so the cluster of its worker counts. */
+    private static List<Permission> reporting(Scope scope, SdkPojo request) {
+        ClusterState state = ClusterState.of(scope.state());
+        TaskId id = Agents.task(RequestMembers.text(request, "task"));
+        Task task = id == null ? null : state.tasks().get(id);
+        if (task == null) {
+            return CLUSTER.named(scope, request);
+        }
+        Worker worker = state.workers().get(task.worker());
+        String cluster =
+                worker == null || FargatePool.isProxy(worker) ? task.cluster() : worker.cluster();
+        return List.of(CLUSTER.permission(scope, "", cluster));
     }
 
     private static Operation<?> report(Operation<?> operation) {
-        return operation
-                .level(Operation.Level.REPORT)
-                .unvalidated()
-                .withoutEffectBecause("ids of tasks are unique", "cluster");
+        return operation.level(Operation.Level.REPORT).unvalidated();
     }
 
     private static void configuration(Operation<?> operation) {

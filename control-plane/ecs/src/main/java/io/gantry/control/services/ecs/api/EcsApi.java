@@ -24,7 +24,9 @@ import java.util.stream.Collectors;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.ContainerOverride;
+import software.amazon.awssdk.services.ecs.model.DaemonContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.DockerVolumeConfiguration;
+import software.amazon.awssdk.services.ecs.model.ExpressGatewayContainer;
 import software.amazon.awssdk.services.ecs.model.FirelensConfiguration;
 import software.amazon.awssdk.services.ecs.model.ListTagsForResourceRequest;
 import software.amazon.awssdk.services.ecs.model.LogConfiguration;
@@ -41,6 +43,8 @@ public final class EcsApi {
                                     .violations(all -> ApiErrors.invalid(Violations.sentence(all))))
                     .rejectsWith(path -> Members.unsupported(path, ApiErrors::invalid))
                     .redacts(ContainerDefinition.class, "environment")
+                    .redacts(DaemonContainerDefinition.class, "environment")
+                    .redacts(ExpressGatewayContainer.class, "environment")
                     .redacts(ContainerOverride.class, "environment")
                     .redacts(LogConfiguration.class, "options")
                     .redacts(FirelensConfiguration.class, "options")

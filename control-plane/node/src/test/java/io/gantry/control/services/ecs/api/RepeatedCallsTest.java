@@ -102,6 +102,23 @@ class RepeatedCallsTest {
     }
 
     @Test
+    void aRetriedDeletionOfADaemonSucceeds() {
+        office.ecs.createCluster(r -> r.capacityProviders("FARGATE"));
+        twice("RegisterDaemonTaskDefinition", FAMILY.formatted("agent"));
+        String arn =
+                office.ecs
+                        .createDaemon(
+                                r ->
+                                        r.daemonName("agent")
+                                                .daemonTaskDefinitionArn("agent")
+                                                .capacityProviderArns("FARGATE"))
+                        .daemonArn();
+
+        assertThat(twice("DeleteDaemon", "{\"daemonArn\": \"%s\"}".formatted(arn))).contains(arn);
+        assertThat(office.log.ecs().managed().daemons().size()).isZero();
+    }
+
+    @Test
     void aMachineIsRegisteredOnce() {
         twice(
                 "RegisterContainerInstance",

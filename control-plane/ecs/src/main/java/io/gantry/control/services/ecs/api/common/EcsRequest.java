@@ -68,6 +68,12 @@ public final class EcsRequest {
         return log.call();
     }
 
+    /** Whether an earlier attempt of this request has been applied. Call {@link #fresh} first. */
+    public boolean isRetry() {
+        Token call = log.call();
+        return call != null && state().tokens().get(call) != null;
+    }
+
     /** Receives reports on tasks of the caller's account and region. */
     public Observations observations() {
         return context.observations();

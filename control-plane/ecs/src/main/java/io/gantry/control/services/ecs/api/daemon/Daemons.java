@@ -133,8 +133,16 @@ public final class Daemons {
     /** A daemon without tasks is gone at once, so the answer is made of what was before. */
     public DeleteDaemonResponse delete(DeleteDaemonRequest request) {
         ClusterState state = quorum.fresh();
-        ManagedDaemon known = new DaemonRefs(state).present(state, request.daemonArn());
-        ServiceKey key = known.key();
+        var refs = new DaemonRefs(state);
+        ServiceKey key = refs.daemon(request.daemonArn());
+        if (quorum.isRetry() && state.managed().daemons().get(key) == null) {
+            // The first attempt has removed the row, and its times with it.
+            return DeleteDaemonResponse.builder()
+                    .daemonArn(EcsArns.of(state).daemon(key))
+                    .status(ManagedDaemon.Status.DELETE_IN_PROGRESS.name())
+                    .build();
+        }
+        ManagedDaemon known = refs.present(state, request.daemonArn());
         long number = context.ids().deployment();
         quorum.accept(new DaemonCommand.DeleteDaemon(key, number));
         ClusterState after = quorum.state();

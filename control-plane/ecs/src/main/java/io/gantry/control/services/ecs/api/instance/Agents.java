@@ -8,6 +8,7 @@ import io.gantry.common.wire.HttpRequest;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ecs.api.common.ApiContext;
+import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.EcsRequest;
 import io.gantry.control.services.ecs.api.common.Observations;
 import io.gantry.control.services.ecs.core.command.TaskCommand.ContainerSeen;
@@ -68,7 +69,7 @@ public final class Agents {
     }
 
     public SubmitTaskStateChangeResponse task(SubmitTaskStateChangeRequest request) {
-        TaskId task = task(request.task());
+        TaskId task = isLocal(request.cluster()) ? task(request.task()) : null;
         if (task != null) {
             quorum.await(
                     observations(request.task(), task)
@@ -86,6 +87,13 @@ public final class Agents {
                                             millis(request.executionStoppedAt()))));
         }
         return SubmitTaskStateChangeResponse.builder().acknowledgment(ACKNOWLEDGED).build();
+    }
+
+    /** A report for a cluster of another account or region concerns none of the caller's tasks. */
+    private boolean isLocal(@Nullable String cluster) {
+        Arn arn = cluster == null ? null : Arn.parse(cluster);
+        return arn == null
+                || EcsArns.of(quorum.state()).cluster(arn.resourceName()).equals(cluster);
     }
 
     /** A worker of the Fargate pool reports on tasks of other accounts and regions, too. */
@@ -123,7 +131,7 @@ public final class Agents {
     }
 
     public SubmitContainerStateChangeResponse container(SubmitContainerStateChangeRequest request) {
-        TaskId task = task(request.task());
+        TaskId task = isLocal(request.cluster()) ? task(request.task()) : null;
         if (task != null && request.containerName() != null) {
             List<NetworkBinding> bindings =
                     request.hasNetworkBindings() ? request.networkBindings() : null;

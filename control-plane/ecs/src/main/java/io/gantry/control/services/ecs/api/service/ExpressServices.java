@@ -270,7 +270,9 @@ public final class ExpressServices {
     public DeleteExpressGatewayServiceResponse delete(DeleteExpressGatewayServiceRequest request) {
         ClusterState state = quorum.fresh();
         ServiceKey key = key(state, request.serviceArn());
-        express(state, key);
+        if (!quorum.isRetry()) {
+            express(state, key);
+        }
         quorum.accept(new ServiceCommand.DeleteService(key, true));
         return DeleteExpressGatewayServiceResponse.builder()
                 .service(view().of(service(key), false))
