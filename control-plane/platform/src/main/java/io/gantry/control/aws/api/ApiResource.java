@@ -52,6 +52,7 @@ public final class ApiResource<M> {
     private @Nullable String arnKey;
     private List<String> members = List.of();
     private boolean global;
+    private boolean findsArns;
     private boolean hasRegion = true;
     private boolean hasAccount = true;
 
@@ -113,6 +114,15 @@ public final class ApiResource<M> {
         finder = find;
         nameOf = name;
         return this;
+    }
+
+    /**
+     * As {@link #foundBy}, where a name and an ARN resolve by different rules. {@code find} gets
+     * either as it was given, and must check an ARN's region and account.
+     */
+    public ApiResource<M> resolvedBy(Finder<M> find, Function<Resource<M>, String> name) {
+        findsArns = true;
+        return foundBy(find, name);
     }
 
     /** For rows whose id is their ARN. */
@@ -240,7 +250,7 @@ public final class ApiResource<M> {
     }
 
     public @Nullable Resource<M> find(Scope scope, String nameOrArn) {
-        String name = nameIn(scope, nameOrArn);
+        String name = findsArns ? nameOrArn : nameIn(scope, nameOrArn);
         return name == null ? null : finder.find(global ? scope.global() : scope, name);
     }
 
@@ -277,10 +287,11 @@ public final class ApiResource<M> {
     /** The scope's action on a resource, which need not exist. */
     public Permission permission(Scope scope, String nameOrArn) {
         String name = nameIn(scope, nameOrArn);
-        if (name == null) {
+        Resource<M> row = find(scope, nameOrArn);
+        if (row == null && (name == null || (findsArns && isArn(nameOrArn)))) {
             return scope.on(nameOrArn);
         }
-        Resource<M> row = find(scope, nameOrArn);
+        name = name == null ? nameOrArn : name;
         Permission own =
                 row == null
                         ? scope.on(arn(scope.region(), name))

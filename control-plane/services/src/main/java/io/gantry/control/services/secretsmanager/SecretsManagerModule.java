@@ -2,12 +2,10 @@ package io.gantry.control.services.secretsmanager;
 
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.services.secretsmanager.api.RandomPasswords;
 import io.gantry.control.services.secretsmanager.api.SecretLifecycle;
-import io.gantry.control.services.secretsmanager.api.SecretPermissions;
 import io.gantry.control.services.secretsmanager.api.SecretPolicies;
 import io.gantry.control.services.secretsmanager.api.SecretReads;
 import io.gantry.control.services.secretsmanager.api.SecretWrites;
@@ -15,19 +13,15 @@ import java.util.List;
 
 /** Serves Secrets Manager. */
 public record SecretsManagerModule(NodeContext node) implements ServiceModule {
-    @Override
-    public Permissions permissions() {
-        return SecretPermissions.declare();
-    }
 
     @Override
-    public List<Api> apis() {
-        var operations = new Operations(node, Api.json("secretsmanager", "secretsmanager"));
-        SecretWrites.serve(operations);
-        SecretLifecycle.serve(operations);
-        SecretReads.serve(operations);
-        SecretPolicies.serve(operations);
-        RandomPasswords.serve(operations);
-        return List.of(operations.api());
+    public List<ServiceApi> services() {
+        var service = ServiceApi.regional(node, Api.json("secretsmanager", "secretsmanager"));
+        SecretWrites.declare(service);
+        SecretLifecycle.declare(service);
+        SecretReads.declare(service);
+        SecretPolicies.declare(service);
+        RandomPasswords.declare(service);
+        return List.of(service);
     }
 }

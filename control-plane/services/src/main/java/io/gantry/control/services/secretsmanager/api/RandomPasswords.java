@@ -1,6 +1,9 @@
 package io.gantry.control.services.secretsmanager.api;
 
-import io.gantry.control.aws.Operations;
+import static io.gantry.control.services.secretsmanager.api.Secrets.INVALID;
+
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,13 +25,14 @@ public final class RandomPasswords {
 
     private RandomPasswords() {}
 
-    public static void serve(Operations operations) {
-        operations.reads(
-                GetRandomPasswordRequest.class,
-                (context, request) ->
-                        GetRandomPasswordResponse.builder()
-                                .randomPassword(generate(request, context.node().random()))
-                                .build());
+    public static void declare(ServiceApi service) {
+        service.read(
+                        GetRandomPasswordRequest.class,
+                        (context, request) ->
+                                GetRandomPasswordResponse.builder()
+                                        .randomPassword(generate(request, context.node().random()))
+                                        .build())
+                .level(Operation.Level.RESTRICTED_READ);
     }
 
     static String alphanumeric(RandomGenerator random, int length) {
@@ -52,14 +56,14 @@ public final class RandomPasswords {
         String space = Boolean.TRUE.equals(request.includeSpace()) ? without(" ", excluded) : "";
         String all = String.join("", types) + space;
         if (all.isEmpty()) {
-            throw Secrets.invalid("All characters are excluded.");
+            throw INVALID.apply("All characters are excluded.");
         }
         var password = new ArrayList<String>();
         if (!Boolean.FALSE.equals(request.requireEachIncludedType())) {
             types.forEach(type -> password.add(pick(type, random)));
         }
         if (password.size() > length) {
-            throw Secrets.invalid(
+            throw INVALID.apply(
                     "PasswordLength is too short for one character of each included type.");
         }
         while (password.size() < length) {

@@ -1,10 +1,12 @@
 package io.gantry.control.services.secretsmanager.api;
 
-import static io.gantry.control.services.secretsmanager.core.SecretsState.SECRETS;
+import static io.gantry.control.services.secretsmanager.api.Secrets.INVALID;
+import static io.gantry.control.services.secretsmanager.api.Secrets.SECRET;
+import static io.gantry.control.services.secretsmanager.api.Secrets.onSecret;
 
 import io.gantry.common.check.Check;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Reply;
@@ -12,20 +14,13 @@ import io.gantry.control.services.secretsmanager.core.SecretsState;
 import io.gantry.control.services.secretsmanager.core.StoredSecret;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.function.UnaryOperator;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.secretsmanager.model.DeleteSecretRequest;
 import software.amazon.awssdk.services.secretsmanager.model.DeleteSecretResponse;
 import software.amazon.awssdk.services.secretsmanager.model.RestoreSecretRequest;
 import software.amazon.awssdk.services.secretsmanager.model.RestoreSecretResponse;
-import software.amazon.awssdk.services.secretsmanager.model.Tag;
 import software.amazon.awssdk.services.secretsmanager.model.TagResourceRequest;
-import software.amazon.awssdk.services.secretsmanager.model.TagResourceResponse;
 import software.amazon.awssdk.services.secretsmanager.model.UntagResourceRequest;
-import software.amazon.awssdk.services.secretsmanager.model.UntagResourceResponse;
 
 /** Serves the operations that tag, delete and restore secrets. */
 public final class SecretLifecycle {
@@ -34,28 +29,27 @@ public final class SecretLifecycle {
 
     private SecretLifecycle() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(DeleteSecretRequest.class, SecretLifecycle::delete)
-                .writes(RestoreSecretRequest.class, SecretLifecycle::restore)
-                .writes(TagResourceRequest.class, SecretLifecycle::tag)
-                .writes(UntagResourceRequest.class, SecretLifecycle::untag);
+    public static void declare(ServiceApi service) {
+        onSecret(service.write(DeleteSecretRequest.class, SecretLifecycle::delete));
+        onSecret(service.write(RestoreSecretRequest.class, SecretLifecycle::restore));
+        onSecret(service.writeVoid(TagResourceRequest.class, SecretLifecycle::tag));
+        onSecret(service.writeVoid(UntagResourceRequest.class, SecretLifecycle::untag));
+        service.taggedWith(TagResourceRequest.class, UntagResourceRequest.class, SECRET);
     }
 
-    private static DeleteSecretResponse delete(
-            RequestContext context, DeleteSecretRequest request) {
+    private static SdkPojo delete(RequestContext context, DeleteSecretRequest request) {
         Long window = request.recoveryWindowInDays();
         if (Boolean.TRUE.equals(request.forceDeleteWithoutRecovery())) {
             if (window != null) {
-                throw Secrets.invalid("ForceDeleteWithoutRecovery excludes RecoveryWindowInDays.");
+                throw INVALID.apply("ForceDeleteWithoutRecovery excludes RecoveryWindowInDays.");
             }
             return deleteNow(context, request.secretId());
         }
         long days = window == null ? MAX_WINDOW_DAYS : window;
         if (days < MIN_WINDOW_DAYS || days > MAX_WINDOW_DAYS) {
-            throw Secrets.invalid("RecoveryWindowInDays must be between 7 and 30.");
+            throw INVALID.apply("RecoveryWindowInDays must be between 7 and 30.");
         }
-        String name = Secrets.of(context).get(request.secretId()).id();
+        String name = Secrets.writable(context.scope(), request.secretId()).id();
         Reply reply =
                 context.commit(
                         new SecretsState.ScheduleDeletion(name, Duration.ofDays(days).toMillis()));
@@ -69,9 +63,9 @@ public final class SecretLifecycle {
     }
 
     /** As in AWS, forcing the deletion of a secret that does not exist succeeds. */
-    private static DeleteSecretResponse deleteNow(RequestContext context, String secretId) {
+    private static SdkPojo deleteNow(RequestContext context, String secretId) {
         var response = DeleteSecretResponse.builder().deletionDate(context.node().clock().now());
-        Resource<StoredSecret> row = Secrets.of(context).find(secretId, false);
+        Resource<StoredSecret> row = Secrets.findWritable(context.scope(), secretId);
         if (row == null) {
             return response.name(secretId).build();
         }
@@ -79,47 +73,26 @@ public final class SecretLifecycle {
         return response.arn(row.model().arn()).name(row.id()).build();
     }
 
-    private static RestoreSecretResponse restore(
-            RequestContext context, RestoreSecretRequest request) {
+    private static SdkPojo restore(RequestContext context, RestoreSecretRequest request) {
         var row =
-                update(
+                Secrets.update(
                         context,
                         request.secretId(),
                         old -> old.withModel(old.model().withDeletion(null)));
         return RestoreSecretResponse.builder().arn(row.model().arn()).name(row.id()).build();
     }
 
-    private static TagResourceResponse tag(RequestContext context, TagResourceRequest request) {
-        update(
+    private static void tag(RequestContext context, TagResourceRequest request) {
+        Secrets.update(
                 context,
                 request.secretId(),
-                row -> Secrets.active(row).plusTags(toMap(request.tags())));
-        return TagResourceResponse.builder().build();
+                row -> Secrets.active(row).plusTags(Secrets.TAGS.validate(request, "Tags")));
     }
 
-    private static UntagResourceResponse untag(
-            RequestContext context, UntagResourceRequest request) {
-        update(
+    private static void untag(RequestContext context, UntagResourceRequest request) {
+        Secrets.update(
                 context,
                 request.secretId(),
                 row -> Secrets.active(row).minusTags(request.tagKeys()));
-        return UntagResourceResponse.builder().build();
-    }
-
-    private static Resource<StoredSecret> update(
-            RequestContext context, String secretId, UnaryOperator<Resource<StoredSecret>> change) {
-        return context.resources(SECRETS)
-                .put(() -> change.apply(Secrets.of(context).get(secretId)));
-    }
-
-    static Map<String, String> toMap(List<Tag> tags) {
-        var map = new TreeMap<String, String>();
-        for (Tag tag : tags) {
-            if (tag.key() == null) {
-                throw Secrets.invalid("A tag needs a Key.");
-            }
-            map.put(tag.key(), Objects.requireNonNullElse(tag.value(), ""));
-        }
-        return map;
     }
 }

@@ -1,16 +1,17 @@
 package io.gantry.control.services.secretsmanager.api;
 
-import static io.gantry.control.services.secretsmanager.core.SecretsState.SECRETS;
+import static io.gantry.control.services.secretsmanager.api.Secrets.onSecret;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.PublicAccess;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.policy.MalformedPolicyException;
 import io.gantry.control.aws.policy.PolicyDocument;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.secretsmanager.core.StoredSecret;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.secretsmanager.model.DeleteResourcePolicyRequest;
 import software.amazon.awssdk.services.secretsmanager.model.DeleteResourcePolicyResponse;
 import software.amazon.awssdk.services.secretsmanager.model.PutResourcePolicyRequest;
@@ -20,18 +21,9 @@ import software.amazon.awssdk.services.secretsmanager.model.PutResourcePolicyRes
 public final class SecretPolicies {
     private SecretPolicies() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(PutResourcePolicyRequest.class, SecretPolicies::put)
-                .writes(
-                        DeleteResourcePolicyRequest.class,
-                        (context, request) -> {
-                            var row = store(context, request.secretId(), null);
-                            return DeleteResourcePolicyResponse.builder()
-                                    .arn(row.model().arn())
-                                    .name(row.id())
-                                    .build();
-                        });
+    public static void declare(ServiceApi service) {
+        onSecret(service.write(PutResourcePolicyRequest.class, SecretPolicies::put));
+        onSecret(service.write(DeleteResourcePolicyRequest.class, SecretPolicies::delete));
     }
 
     /** Throws {@link MalformedPolicyException} with the cause. */
@@ -39,8 +31,7 @@ public final class SecretPolicies {
         return PolicyDocument.parse("the secret's policy", text, PolicyDocument.Kind.RESOURCE);
     }
 
-    private static PutResourcePolicyResponse put(
-            RequestContext context, PutResourcePolicyRequest request) {
+    private static SdkPojo put(RequestContext context, PutResourcePolicyRequest request) {
         String text = request.resourcePolicy();
         try {
             var _ = parse(text);
@@ -57,14 +48,16 @@ public final class SecretPolicies {
         return PutResourcePolicyResponse.builder().arn(row.model().arn()).name(row.id()).build();
     }
 
+    private static SdkPojo delete(RequestContext context, DeleteResourcePolicyRequest request) {
+        var row = store(context, request.secretId(), null);
+        return DeleteResourcePolicyResponse.builder().arn(row.model().arn()).name(row.id()).build();
+    }
+
     private static Resource<StoredSecret> store(
             RequestContext context, String secretId, @Nullable String policy) {
-        return context.resources(SECRETS)
-                .put(
-                        () -> {
-                            Resource<StoredSecret> row =
-                                    Secrets.active(Secrets.of(context).get(secretId));
-                            return row.withModel(row.model().withPolicy(policy));
-                        });
+        return Secrets.update(
+                context,
+                secretId,
+                row -> Secrets.active(row).withModel(row.model().withPolicy(policy)));
     }
 }

@@ -1,13 +1,18 @@
 package io.gantry.control.services.secretsmanager.api;
 
-import static io.gantry.control.services.secretsmanager.core.SecretsState.SECRETS;
+import static io.gantry.control.services.secretsmanager.api.Secrets.INVALID;
+import static io.gantry.control.services.secretsmanager.api.Secrets.SECRET;
+import static io.gantry.control.services.secretsmanager.api.Secrets.onSecret;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Pages;
+import io.gantry.control.aws.ErrorType;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.SdkTags;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.Paging;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.secretsmanager.core.StoredSecret;
 import io.gantry.control.services.secretsmanager.core.StoredSecret.Version;
@@ -17,10 +22,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.secretsmanager.model.DescribeSecretRequest;
 import software.amazon.awssdk.services.secretsmanager.model.DescribeSecretResponse;
 import software.amazon.awssdk.services.secretsmanager.model.GetResourcePolicyRequest;
@@ -38,25 +42,26 @@ import software.amazon.awssdk.services.secretsmanager.model.Tag;
 
 /** Serves the operations that read secrets. */
 public final class SecretReads {
-    private static final int MAX_PAGE = 100;
+    private static final Paging PAGING =
+            new Paging(100, new ErrorType("InvalidNextTokenException"));
 
     private SecretReads() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .reads(GetSecretValueRequest.class, SecretReads::get)
-                .reads(DescribeSecretRequest.class, SecretReads::describe)
-                .reads(ListSecretsRequest.class, SecretReads::list)
-                .reads(ListSecretVersionIdsRequest.class, SecretReads::versions)
-                .reads(GetResourcePolicyRequest.class, SecretReads::policy);
+    public static void declare(ServiceApi service) {
+        onSecret(service.read(GetSecretValueRequest.class, SecretReads::get))
+                .level(Operation.Level.RESTRICTED_READ);
+        onSecret(service.read(DescribeSecretRequest.class, SecretReads::describe));
+        onSecret(service.read(ListSecretVersionIdsRequest.class, SecretReads::versions));
+        onSecret(service.read(GetResourcePolicyRequest.class, SecretReads::policy));
+        service.read(ListSecretsRequest.class, SecretReads::list)
+                .restricts("SortBy", "created-date, last-changed-date or name");
     }
 
-    private static GetSecretValueResponse get(
-            RequestContext context, GetSecretValueRequest request) {
-        Secrets secrets = Secrets.of(context);
-        Resource<StoredSecret> row = Secrets.active(secrets.resolve(request.secretId()));
+    private static SdkPojo get(RequestContext context, GetSecretValueRequest request) {
+        Scope scope = context.scope();
+        Resource<StoredSecret> row = Secrets.active(SECRET.get(scope, request.secretId()));
         Version version = select(row.model(), request.versionId(), request.versionStage());
-        byte[] value = Secrets.values(context).decrypt(secrets.state(), row, version.id());
+        byte[] value = Secrets.values(context).decrypt(scope.state(), row, version.id());
         return GetSecretValueResponse.builder()
                 .arn(row.model().arn())
                 .name(row.id())
@@ -74,31 +79,20 @@ public final class SecretReads {
         String staged = secret.stages().get(label);
         Version version = secret.version(id == null ? staged : id);
         if (version == null) {
-            throw AwsErrors.of(
-                    "ResourceNotFoundException",
+            throw Secrets.NOT_FOUND.apply(
                     "Secrets Manager can't find the specified secret value for "
                             + (id == null ? "staging label: " + label : "VersionId: " + id));
         }
         if (stage != null && !version.id().equals(staged)) {
-            throw AwsErrors.of(
-                    "InvalidRequestException",
+            throw Secrets.INVALID_REQUEST.apply(
                     "VersionId and VersionStage name different versions.");
         }
         return version;
     }
 
-    private static DescribeSecretResponse describe(
-            RequestContext context, DescribeSecretRequest request) {
-        SecretListEntry entry = entry(Secrets.of(context).resolve(request.secretId()));
-        return DescribeSecretResponse.builder()
-                .arn(entry.arn())
-                .name(entry.name())
-                .description(entry.description())
-                .kmsKeyId(entry.kmsKeyId())
-                .createdDate(entry.createdDate())
-                .lastChangedDate(entry.lastChangedDate())
-                .deletedDate(entry.deletedDate())
-                .tags(entry.tags())
+    private static SdkPojo describe(RequestContext context, DescribeSecretRequest request) {
+        SecretListEntry entry = entry(SECRET.get(context, request));
+        return ModelCopy.into(DescribeSecretResponse.builder(), entry)
                 .versionIdsToStages(entry.secretVersionsToStages())
                 .build();
     }
@@ -124,29 +118,23 @@ public final class SecretReads {
                 .build();
     }
 
-    private static ListSecretsResponse list(RequestContext context, ListSecretsRequest request) {
+    private static SdkPojo list(RequestContext context, ListSecretsRequest request) {
         boolean deleted = Boolean.TRUE.equals(request.includePlannedDeletion());
         boolean descending = request.sortOrder() == SortOrderType.DESC;
         String sortBy = Objects.requireNonNullElse(request.sortByAsString(), "created-date");
         if (sortBy.equals("last-accessed-date")) {
-            throw Secrets.invalid(
+            throw INVALID.apply(
                     "SortBy last-accessed-date is not supported: reads are not recorded.");
         }
-        Function<Resource<StoredSecret>, String> key = row -> sortKey(row, sortBy);
-        var page =
-                page(
-                        pages(
-                                request.maxResults(),
-                                request.nextToken(),
-                                List.of(request.filters(), deleted, descending, sortBy)),
-                        context.resources(SECRETS)
-                                .list("")
-                                .filter(row -> deleted || row.model().deletion() == null)
-                                .filter(row -> SecretFilters.matches(row, request.filters())),
-                        key,
-                        descending ? Comparator.reverseOrder() : Comparator.naturalOrder());
+        var rows =
+                SECRET.list(context.scope())
+                        .filter(row -> deleted || row.model().deletion() == null)
+                        .filter(row -> SecretFilters.matches(row, request.filters()));
+        Comparator<String> order =
+                descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
+        var page = PAGING.page(request, rows, row -> sortKey(row, sortBy), order);
         return ListSecretsResponse.builder()
-                .secretList(page.rows().stream().map(SecretReads::entry).toList())
+                .secretList(page.map(SecretReads::entry))
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -163,29 +151,19 @@ public final class SecretReads {
         return HexFormat.of().toHexDigits(millis) + id;
     }
 
-    private static ListSecretVersionIdsResponse versions(
-            RequestContext context, ListSecretVersionIdsRequest request) {
-        Resource<StoredSecret> row = Secrets.of(context).resolve(request.secretId());
+    private static SdkPojo versions(RequestContext context, ListSecretVersionIdsRequest request) {
+        Resource<StoredSecret> row = SECRET.get(context, request);
         StoredSecret secret = row.model();
         boolean deprecated = Boolean.TRUE.equals(request.includeDeprecated());
+        var versions =
+                secret.versions().stream()
+                        .filter(each -> deprecated || secret.stages().containsValue(each.id()));
         var page =
-                page(
-                        pages(
-                                request.maxResults(),
-                                request.nextToken(),
-                                List.of(row.id(), deprecated)),
-                        secret.versions().stream()
-                                .filter(
-                                        each ->
-                                                deprecated
-                                                        || secret.stages()
-                                                                .containsValue(each.id())),
-                        version -> timeKey(version.createdAtMillis(), version.id()),
-                        Comparator.naturalOrder());
+                PAGING.page(request, versions, each -> timeKey(each.createdAtMillis(), each.id()));
         return ListSecretVersionIdsResponse.builder()
                 .arn(secret.arn())
                 .name(row.id())
-                .versions(page.rows().stream().map(version -> entry(secret, version)).toList())
+                .versions(page.map(version -> entry(secret, version)))
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -198,28 +176,8 @@ public final class SecretReads {
                 .build();
     }
 
-    private static Pages pages(@Nullable Integer size, @Nullable String token, List<?> filters) {
-        return Pages.of(
-                message -> AwsErrors.of("InvalidNextTokenException", message),
-                MAX_PAGE,
-                MAX_PAGE,
-                size,
-                token,
-                filters);
-    }
-
-    private static <T> Pages.Page<T> page(
-            Pages pages, Stream<T> rows, Function<T, String> key, Comparator<String> order) {
-        String last = pages.last(text -> text);
-        return pages.cut(
-                rows.filter(row -> last == null || order.compare(key.apply(row), last) > 0)
-                        .sorted(Comparator.comparing(key, order)),
-                key);
-    }
-
-    private static GetResourcePolicyResponse policy(
-            RequestContext context, GetResourcePolicyRequest request) {
-        Resource<StoredSecret> row = Secrets.of(context).resolve(request.secretId());
+    private static SdkPojo policy(RequestContext context, GetResourcePolicyRequest request) {
+        Resource<StoredSecret> row = SECRET.get(context, request);
         return GetResourcePolicyResponse.builder()
                 .resourcePolicy(row.model().policy())
                 .arn(row.model().arn())

@@ -1,14 +1,18 @@
 package io.gantry.control.services.secretsmanager.api;
 
-import static io.gantry.control.services.secretsmanager.api.Secrets.invalid;
-import static io.gantry.control.services.secretsmanager.core.SecretsState.SECRETS;
+import static io.gantry.control.services.secretsmanager.api.Secrets.INVALID;
+import static io.gantry.control.services.secretsmanager.api.Secrets.SECRET;
+import static io.gantry.control.services.secretsmanager.api.Secrets.onSecret;
 import static io.gantry.control.services.secretsmanager.core.StoredSecret.CURRENT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gantry.common.check.Check;
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.secretsmanager.core.StoredSecret;
 import io.gantry.control.services.secretsmanager.core.StoredSecret.Version;
@@ -19,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.secretsmanager.model.CreateSecretRequest;
 import software.amazon.awssdk.services.secretsmanager.model.CreateSecretResponse;
 import software.amazon.awssdk.services.secretsmanager.model.PutSecretValueRequest;
@@ -41,31 +46,31 @@ public final class SecretWrites {
 
     private SecretWrites() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writesUnhashed(CreateSecretRequest.class, SecretWrites::create)
-                .writesUnhashed(PutSecretValueRequest.class, SecretWrites::put)
-                .writesUnhashed(UpdateSecretRequest.class, SecretWrites::update)
-                .writes(UpdateSecretVersionStageRequest.class, SecretWrites::moveStage);
+    public static void declare(ServiceApi service) {
+        service.rejectsWith(INVALID);
+        service.write(CreateSecretRequest.class, SecretWrites::create)
+                .creates(SECRET, request -> RequestMembers.text(request, "Name"))
+                .condition("secretsmanager:Name", CreateSecretRequest::name)
+                .sensitive()
+                .rejects("AddReplicaRegions", "Type")
+                .withoutEffect("KmsKeyId", "ForceOverwriteReplicaSecret");
+        onSecret(service.write(PutSecretValueRequest.class, SecretWrites::put))
+                .sensitive()
+                .withoutEffect("RotationToken");
+        onSecret(service.write(UpdateSecretRequest.class, SecretWrites::update))
+                .sensitive()
+                .rejects("Type")
+                .withoutEffect("KmsKeyId");
+        onSecret(service.write(UpdateSecretVersionStageRequest.class, SecretWrites::moveStage));
     }
 
-    private static CreateSecretResponse create(
-            RequestContext context, CreateSecretRequest request) {
+    private static SdkPojo create(RequestContext context, CreateSecretRequest request) {
         if (!NAME.matcher(request.name()).matches()) {
-            throw AwsErrors.of(
-                    "ValidationException",
+            throw ErrorType.VALIDATION.apply(
                     "Invalid name. It may contain letters, digits and the symbols -/_+=.@!");
         }
-        if (!request.addReplicaRegions().isEmpty()) {
-            throw invalid("AddReplicaRegions is not supported. Create the secret in each region.");
-        }
-        rejectType(request.type());
-        NewValue value =
-                value(
-                        context,
-                        request.clientRequestToken(),
-                        request.secretString(),
-                        request.secretBinary());
+
+        NewValue value = value(context, request);
         var row = store(context, () -> created(context, request, value), value);
         return CreateSecretResponse.builder()
                 .arn(row.model().arn())
@@ -74,29 +79,22 @@ public final class SecretWrites {
                 .build();
     }
 
-    private static void rejectType(@Nullable String type) {
-        if (type != null && !type.isEmpty()) {
-            throw invalid("Type is not supported: there are no managed external secrets.");
-        }
-    }
-
     private static Resource<StoredSecret> created(
             RequestContext context, CreateSecretRequest request, @Nullable NewValue value) {
         String name = request.name();
-        Secrets secrets = Secrets.of(context);
-        Resource<StoredSecret> old = secrets.find(name, false);
+        Scope scope = context.scope();
+        Resource<StoredSecret> old = SECRET.find(scope, name);
         if (old == null) {
             String suffix =
                     RandomPasswords.alphanumeric(context.node().random(), Secrets.SUFFIX_LENGTH);
             var secret =
-                    StoredSecret.of(context.arn("secretsmanager", "secret:" + name + '-' + suffix))
+                    StoredSecret.of(SECRET.arn(context.region(), name + '-' + suffix))
                             .changed(now(context), request.description(), request.kmsKeyId());
-            var row = Resource.of(name, secret).withTags(SecretLifecycle.toMap(request.tags()));
-            return withValue(secrets, row, value, List.of(CURRENT));
+            var row = Resource.of(name, secret).withTags(RequestMembers.tags(request));
+            return withValue(context, scope, row, value, List.of(CURRENT));
         }
         if (old.model().deletion() != null) {
-            throw AwsErrors.of(
-                    "InvalidRequestException",
+            throw Secrets.INVALID_REQUEST.apply(
                     // Terraform recognizes this wording.
                     "You can't create this secret because a secret with this name is already"
                             + " scheduled for deletion.");
@@ -105,20 +103,13 @@ public final class SecretWrites {
             throw AwsErrors.of(
                     "ResourceExistsException", "The secret " + name + " already exists.");
         }
-        return withValue(secrets, old, value, List.of(CURRENT));
+        return withValue(context, scope, old, value, List.of(CURRENT));
     }
 
-    private static PutSecretValueResponse put(
-            RequestContext context, PutSecretValueRequest request) {
-        NewValue value =
-                value(
-                        context,
-                        request.clientRequestToken(),
-                        request.secretString(),
-                        request.secretBinary());
+    private static SdkPojo put(RequestContext context, PutSecretValueRequest request) {
+        NewValue value = value(context, request);
         if (value == null) {
-            throw AwsErrors.of(
-                    "InvalidRequestException", "Provide either SecretString or SecretBinary.");
+            throw Secrets.INVALID_REQUEST.apply("Provide either SecretString or SecretBinary.");
         }
         List<String> stages =
                 request.versionStages().isEmpty() ? List.of(CURRENT) : request.versionStages();
@@ -132,15 +123,8 @@ public final class SecretWrites {
                 .build();
     }
 
-    private static UpdateSecretResponse update(
-            RequestContext context, UpdateSecretRequest request) {
-        rejectType(request.type());
-        NewValue value =
-                value(
-                        context,
-                        request.clientRequestToken(),
-                        request.secretString(),
-                        request.secretBinary());
+    private static SdkPojo update(RequestContext context, UpdateSecretRequest request) {
+        NewValue value = value(context, request);
         var row =
                 change(
                         context,
@@ -166,10 +150,10 @@ public final class SecretWrites {
         return store(
                 context,
                 () -> {
-                    Secrets secrets = Secrets.of(context);
-                    var row = Secrets.active(secrets.get(secretId));
+                    Scope scope = context.scope();
+                    var row = Secrets.active(Secrets.writable(scope, secretId));
                     StoredSecret changed = row.model().changed(now(context), description, kmsKeyId);
-                    return withValue(secrets, row.withModel(changed), value, stages);
+                    return withValue(context, scope, row.withModel(changed), value, stages);
                 },
                 value);
     }
@@ -184,7 +168,8 @@ public final class SecretWrites {
 
     /** Adds a version. A request that repeats an existing version changes nothing. */
     private static Resource<StoredSecret> withValue(
-            Secrets secrets,
+            RequestContext context,
+            Scope scope,
             Resource<StoredSecret> row,
             @Nullable NewValue value,
             List<String> stages) {
@@ -193,7 +178,7 @@ public final class SecretWrites {
         }
         String id = value.version().id();
         if (row.model().version(id) != null) {
-            byte[] stored = Secrets.values(secrets.context()).decrypt(secrets.state(), row, id);
+            byte[] stored = Secrets.values(context).decrypt(scope.state(), row, id);
             if (!MessageDigest.isEqual(stored, value.bytes().asByteArray())) {
                 throw AwsErrors.of(
                         "ResourceExistsException",
@@ -219,13 +204,12 @@ public final class SecretWrites {
         return secret;
     }
 
-    private static @Nullable NewValue value(
-            RequestContext context,
-            @Nullable String token,
-            @Nullable String text,
-            @Nullable SdkBytes binary) {
+    private static @Nullable NewValue value(RequestContext context, SdkPojo request) {
+        var token = (String) RequestMembers.valueOf(request, "ClientRequestToken");
+        var text = (String) RequestMembers.valueOf(request, "SecretString");
+        var binary = (SdkBytes) RequestMembers.valueOf(request, "SecretBinary");
         if (text != null && binary != null) {
-            throw invalid("Provide either SecretString or SecretBinary, not both.");
+            throw INVALID.apply("Provide either SecretString or SecretBinary, not both.");
         }
         SdkBytes bytes = text == null ? binary : SdkBytes.fromString(text, UTF_8);
         if (bytes == null) {
@@ -234,7 +218,7 @@ public final class SecretWrites {
         // Not left to the model's constraints, whose messages quote the value.
         int length = bytes.asByteArrayUnsafe().length;
         if (length == 0 || length > MAX_VALUE_BYTES) {
-            throw AwsErrors.of("ValidationException", "A secret value must have 1 to 65536 bytes.");
+            throw ErrorType.VALIDATION.apply("A secret value must have 1 to 65536 bytes.");
         }
         var random = context.node().random();
         String id =
@@ -254,19 +238,16 @@ public final class SecretWrites {
                 : ids.getLast();
     }
 
-    private static UpdateSecretVersionStageResponse moveStage(
+    private static SdkPojo moveStage(
             RequestContext context, UpdateSecretVersionStageRequest request) {
         var stored =
-                context.resources(SECRETS)
-                        .put(
-                                () -> {
-                                    var row =
-                                            Secrets.active(
-                                                    Secrets.of(context).get(request.secretId()));
-                                    return row.withModel(
-                                            moved(row.model(), request)
-                                                    .changed(now(context), null, null));
-                                });
+                Secrets.update(
+                        context,
+                        request.secretId(),
+                        row -> {
+                            StoredSecret moved = moved(Secrets.active(row).model(), request);
+                            return row.withModel(moved.changed(now(context), null, null));
+                        });
         return UpdateSecretVersionStageResponse.builder()
                 .arn(stored.model().arn())
                 .name(stored.id())
@@ -280,23 +261,22 @@ public final class SecretWrites {
         String from = request.removeFromVersionId();
         String to = request.moveToVersionId();
         if (from == null && to == null) {
-            throw invalid("Provide MoveToVersionId or RemoveFromVersionId.");
+            throw INVALID.apply("Provide MoveToVersionId or RemoveFromVersionId.");
         }
         if (to != null && secret.version(to) == null) {
-            throw AwsErrors.of(
-                    "ResourceNotFoundException", "The secret has no version " + to + '.');
+            throw Secrets.NOT_FOUND.apply("The secret has no version " + to + '.');
         }
         if (from != null && !from.equals(holder)) {
-            throw invalid(
+            throw INVALID.apply(
                     "The staging label %s is not attached to version %s.".formatted(stage, from));
         }
         if (from == null && holder != null && !holder.equals(to)) {
-            throw invalid(
+            throw INVALID.apply(
                     "The staging label %s is attached to version %s. Name it in RemoveFromVersionId."
                             .formatted(stage, holder));
         }
         if (to == null && stage.equals(CURRENT)) {
-            throw invalid("AWSCURRENT can be moved to another version, but not removed.");
+            throw INVALID.apply("AWSCURRENT can be moved to another version, but not removed.");
         }
         return withinStageLimit(secret.staged(stage, to));
     }

@@ -5,94 +5,112 @@ import static io.gantry.control.services.secretsmanager.core.SecretsState.SECRET
 import io.gantry.common.model.Arn;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.EncryptedResources;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.ForeignAccounts;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.AccountRegion;
-import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.secretsmanager.core.StoredSecret;
-import java.util.function.Predicate;
+import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkPojo;
 
-/** Resolves a {@code SecretId} in one state: a name, an ARN, or an ARN without its suffix. */
-record Secrets(RequestContext context, State state) {
+/** Declares secrets. A {@code SecretId} is a name, an ARN, or an ARN without its suffix. */
+final class Secrets {
     static final int SUFFIX_LENGTH = 6;
+    private static final String PREFIX = "secret:";
 
-    private static final String RESOURCE = "secret:";
+    static final ErrorType INVALID = new ErrorType("InvalidParameterException");
+    static final ErrorType INVALID_REQUEST = new ErrorType("InvalidRequestException");
+    static final ErrorType NOT_FOUND = new ErrorType("ResourceNotFoundException");
+    static final TagRules TAGS = new TagRules("secretsmanager:TagResource", INVALID);
 
-    static Secrets of(RequestContext context) {
-        return new Secrets(context, context.state());
+    /** The ARN of a secret that does not exist has a placeholder for the random suffix. */
+    static final ApiResource<StoredSecret> SECRET =
+            ApiResource.of(SECRETS, "secretsmanager:secret", PREFIX)
+                    .namedBy("SecretId")
+                    .resolvedBy(Secrets::find, row -> row.model().arn())
+                    .normalizedBy(name -> name + '-' + "X".repeat(SUFFIX_LENGTH))
+                    .policy(
+                            secret ->
+                                    secret.policy() == null
+                                            ? null
+                                            : SecretPolicies.parse(secret.policy()))
+                    .tags(TAGS);
+
+    private Secrets() {}
+
+    /** Declares that an operation is on the secret in its {@code SecretId}. */
+    static <Q extends SdkPojo> Operation<Q> onSecret(Operation<Q> operation) {
+        for (String member : List.of("SecretId", "VersionStage")) {
+            operation.condition(
+                    "secretsmanager:" + member, request -> RequestMembers.valueOf(request, member));
+        }
+        return operation.on(SECRET);
     }
 
     static EncryptedResources<StoredSecret> values(RequestContext context) {
         return new EncryptedResources<>(context, SECRETS, "EncryptionFailure", "DecryptionFailure");
     }
 
-    static AwsServiceException invalid(String message) {
-        return AwsErrors.of("InvalidParameterException", message);
-    }
-
     /** Throws if the secret is in its recovery window. */
     static Resource<StoredSecret> active(Resource<StoredSecret> row) {
-        if (row.model().deletion() != null) {
-            throw AwsErrors.of(
-                    "InvalidRequestException",
-                    // Terraform recognizes this wording.
-                    "You can't perform this operation on the secret because it was marked for deletion.");
-        }
+        INVALID_REQUEST.unless(
+                row.model().deletion() == null,
+                // Terraform recognizes this wording.
+                "You can't perform this operation on the secret because it was marked for deletion.");
         return row;
     }
 
-    /** A secret of the caller's account. */
-    Resource<StoredSecret> get(String secretId) {
-        return required(find(secretId, false), secretId);
+    /** Only reads resolve the ARN of a foreign account. */
+    static @Nullable Resource<StoredSecret> findWritable(Scope scope, String secretId) {
+        Arn arn = Arn.parse(secretId);
+        return arn == null || arn.account().equals(scope.region().account())
+                ? SECRET.find(scope, secretId)
+                : null;
     }
 
-    /** The same for reads, where an ARN of a foreign account resolves by name. */
-    Resource<StoredSecret> resolve(String secretId) {
-        return required(find(secretId, true), secretId);
-    }
-
-    private static Resource<StoredSecret> required(
-            @Nullable Resource<StoredSecret> row, String secretId) {
+    static Resource<StoredSecret> writable(Scope scope, String secretId) {
+        Resource<StoredSecret> row = findWritable(scope, secretId);
         if (row == null) {
             throw AwsErrors.of(SECRETS.notFound(secretId));
         }
         return row;
     }
 
-    @Nullable Resource<StoredSecret> find(String secretId, boolean resolveForeign) {
-        return find(
-                state,
-                context.region(),
-                secretId,
-                account -> resolveForeign && ForeignAccounts.isForeign(context, account));
+    static Resource<StoredSecret> update(
+            RequestContext context, String secretId, UnaryOperator<Resource<StoredSecret>> change) {
+        return context.resources(SECRETS)
+                .put(() -> change.apply(writable(context.scope(), secretId)));
     }
 
-    static @Nullable Resource<StoredSecret> find(
-            State state, AccountRegion region, String secretId, Predicate<String> isForeign) {
+    private static @Nullable Resource<StoredSecret> find(Scope scope, String secretId) {
         Arn arn = Arn.parse(secretId);
         if (arn == null) {
-            return SECRETS.find(state, secretId);
+            return SECRETS.find(scope.state(), secretId);
         }
-        boolean foreign = isForeign.test(arn.account());
-        if (!arn.service().equals("secretsmanager")
-                || !arn.resource().startsWith(RESOURCE)
-                || !arn.region().equals(region.region())
-                || !(foreign || arn.account().equals(region.account()))) {
+        boolean foreign =
+                ForeignAccounts.isForeign(scope.root(), scope.region().account(), arn.account());
+        if (!SECRET.isArn(secretId)
+                || !arn.region().equals(scope.region().region())
+                || !(foreign || arn.account().equals(scope.region().account()))) {
             return null;
         }
-        String name = arn.resource().substring(RESOURCE.length());
+        String name = arn.resource().substring(PREFIX.length());
         int dash = name.length() - SUFFIX_LENGTH - 1;
         Resource<StoredSecret> suffixed =
                 dash > 0 && name.charAt(dash) == '-'
-                        ? SECRETS.find(state, name.substring(0, dash))
+                        ? SECRETS.find(scope.state(), name.substring(0, dash))
                         : null;
         if (suffixed != null && suffixed.model().arn().equals(secretId)) {
             return suffixed;
         }
-        Resource<StoredSecret> named = SECRETS.find(state, name);
+        Resource<StoredSecret> named = SECRETS.find(scope.state(), name);
         return named == null && foreign ? suffixed : named;
     }
 }
