@@ -60,6 +60,9 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
             if (row.version() != (old == null ? 0 : old.version())) {
                 continue;
             }
+            if (row.equals(old)) {
+                return row;
+            }
             var put = new ResourceCommands.PutResource(row);
             Reply reply = context.log().commit(Command.Atomic.of(List.of(values, put)));
             if (!(reply instanceof Reply.Rejected rejected)

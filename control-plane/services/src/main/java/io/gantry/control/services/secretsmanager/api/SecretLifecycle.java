@@ -65,6 +65,9 @@ public final class SecretLifecycle {
     /** As in AWS, forcing the deletion of a secret that does not exist succeeds. */
     private static SdkPojo deleteNow(RequestContext context, String secretId) {
         var response = DeleteSecretResponse.builder().deletionDate(context.node().clock().now());
+        if (context.earlierReply() instanceof ResourceCommands.Stored(Resource<?> deleted)) {
+            return response.arn(((StoredSecret) deleted.model()).arn()).name(deleted.id()).build();
+        }
         Resource<StoredSecret> row = Secrets.findWritable(context.scope(), secretId);
         if (row == null) {
             return response.name(secretId).build();

@@ -152,7 +152,10 @@ public final class SecretWrites {
                 () -> {
                     Scope scope = context.scope();
                     var row = Secrets.active(Secrets.writable(scope, secretId));
-                    StoredSecret changed = row.model().changed(now(context), description, kmsKeyId);
+                    StoredSecret old = row.model();
+                    boolean repeated = value != null && old.version(value.version().id()) != null;
+                    long millis = repeated ? old.changedAtMillis() : now(context);
+                    StoredSecret changed = old.changed(millis, description, kmsKeyId);
                     return withValue(context, scope, row.withModel(changed), value, stages);
                 },
                 value);
