@@ -22,8 +22,8 @@ final class IamContract extends ServiceContract<IamClient> {
     private interface Step {
         void send(IamClient c, int n);
 
-        default Consumer<IamClient> first() {
-            return c -> send(c, 0);
+        default void first(IamClient c) {
+            send(c, 0);
         }
     }
 
@@ -192,7 +192,7 @@ final class IamContract extends ServiceContract<IamClient> {
         read(IamClient::listUsers).lists(user);
 
         Step key = (c, _) -> c.createAccessKey(r -> r.userName(user.name()));
-        write(key.first()).sensitive("AccessKey.SecretAccessKey");
+        write(key::first).sensitive("AccessKey.SecretAccessKey");
         write(
                 c ->
                         c.updateAccessKey(
@@ -222,7 +222,7 @@ final class IamContract extends ServiceContract<IamClient> {
                 (c, n) ->
                         c.addUserToGroup(
                                 r -> r.groupName(group.get(n).name()).userName(user.name()));
-        write(add.first());
+        write(add::first);
         write(
                 after(
                         add,
@@ -279,7 +279,7 @@ final class IamContract extends ServiceContract<IamClient> {
                                         r.userName(user.name())
                                                 .policyName("inline" + n)
                                                 .policyDocument(DOCUMENT));
-        write(put.first());
+        write(put::first);
         write(
                 after(
                         put,
@@ -293,7 +293,7 @@ final class IamContract extends ServiceContract<IamClient> {
                 (c, n) ->
                         c.attachUserPolicy(
                                 r -> r.userName(user.name()).policyArn(policy.get(n).arn()));
-        write(attach.first());
+        write(attach::first);
         write(
                 after(
                         attach,
@@ -306,7 +306,7 @@ final class IamContract extends ServiceContract<IamClient> {
                 (c, _) ->
                         c.putUserPermissionsBoundary(
                                 r -> r.userName(user.name()).permissionsBoundary(policy.arn()));
-        write(bound.first());
+        write(bound::first);
         write(after(bound, c -> c.deleteUserPermissionsBoundary(r -> r.userName(user.name()))));
     }
 
@@ -318,7 +318,7 @@ final class IamContract extends ServiceContract<IamClient> {
                                         r.groupName(group.name())
                                                 .policyName("inline" + n)
                                                 .policyDocument(DOCUMENT));
-        write(put.first());
+        write(put::first);
         write(
                 after(
                         put,
@@ -337,7 +337,7 @@ final class IamContract extends ServiceContract<IamClient> {
                 (c, n) ->
                         c.attachGroupPolicy(
                                 r -> r.groupName(group.name()).policyArn(policy.get(n).arn()));
-        write(attach.first());
+        write(attach::first);
         write(
                 after(
                         attach,
@@ -355,7 +355,7 @@ final class IamContract extends ServiceContract<IamClient> {
                                         r.roleName(role.name())
                                                 .policyName("inline" + n)
                                                 .policyDocument(DOCUMENT));
-        write(put.first());
+        write(put::first);
         write(
                 after(
                         put,
@@ -369,7 +369,7 @@ final class IamContract extends ServiceContract<IamClient> {
                 (c, n) ->
                         c.attachRolePolicy(
                                 r -> r.roleName(role.name()).policyArn(policy.get(n).arn()));
-        write(attach.first());
+        write(attach::first);
         write(
                 after(
                         attach,
@@ -382,7 +382,7 @@ final class IamContract extends ServiceContract<IamClient> {
                 (c, _) ->
                         c.putRolePermissionsBoundary(
                                 r -> r.roleName(role.name()).permissionsBoundary(policy.arn()));
-        write(bound.first());
+        write(bound::first);
         write(after(bound, c -> c.deleteRolePermissionsBoundary(r -> r.roleName(role.name()))));
     }
 
@@ -409,7 +409,7 @@ final class IamContract extends ServiceContract<IamClient> {
                 (c, _) ->
                         c.createPolicyVersion(
                                 r -> r.policyArn(policy.arn()).policyDocument(DOCUMENT));
-        write(version.first());
+        write(version::first);
         write(
                 after(
                         version,
@@ -448,7 +448,7 @@ final class IamContract extends ServiceContract<IamClient> {
                                 r ->
                                         r.instanceProfileName(profile.get(n).name())
                                                 .roleName(role.name()));
-        write(add.first()).needs("iam:PassRole", role::arn);
+        write(add::first).needs("iam:PassRole", role::arn);
         write(
                 after(
                         add,
