@@ -2,12 +2,11 @@ package io.gantry.control.services.sns;
 
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.RequestContexts;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.sns.api.Publisher;
-import io.gantry.control.services.sns.api.SnsPermissions;
 import io.gantry.control.services.sns.api.Subscriptions;
 import io.gantry.control.services.sns.api.Topics;
 import io.gantry.control.services.sns.controller.DeliveryLoop;
@@ -17,20 +16,15 @@ import java.util.List;
 /** Serves Amazon SNS. */
 public record SnsModule(NodeContext node, SnsSettings settings) implements ServiceModule {
     @Override
-    public List<Api> apis() {
-        var operations =
-                new Operations(
+    public List<ServiceApi> services() {
+        var service =
+                ServiceApi.regional(
                         node,
                         Api.query("sns", "2010-03-31", "http://sns.amazonaws.com/doc/2010-03-31/"));
-        Topics.serve(operations);
-        new Subscriptions(settings).serve(operations);
-        new Publisher(settings).serve(operations);
-        return List.of(operations.api());
-    }
-
-    @Override
-    public Permissions permissions() {
-        return SnsPermissions.declare();
+        Topics.declare(service);
+        new Subscriptions(settings).declare(service, new RequestContexts(node, false));
+        new Publisher(settings).declare(service);
+        return List.of(service);
     }
 
     @Override

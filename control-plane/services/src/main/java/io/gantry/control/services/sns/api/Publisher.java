@@ -1,11 +1,12 @@
 package io.gantry.control.services.sns.api;
 
+import static io.gantry.control.services.sns.api.SnsRequests.TOPIC;
 import static io.gantry.control.services.sns.api.SnsRequests.require;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.metric.MetricId;
 import io.gantry.control.aws.metric.Statistics;
 import io.gantry.control.kernel.resource.Resource;
@@ -29,6 +30,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 import software.amazon.awssdk.services.sns.model.MessageAttributeValue;
 import software.amazon.awssdk.services.sns.model.PublishRequest;
@@ -44,8 +46,12 @@ public record Publisher(SnsSettings settings) {
     private static final int MAX_MESSAGE_BYTES = 256 << 10;
     private static final int MAX_ATTRIBUTES = 100;
 
-    public void serve(Operations operations) {
-        operations.writesUnhashed(PublishRequest.class, this::publish);
+    public void declare(ServiceApi service) {
+        service.write(PublishRequest.class, this::publish)
+                .on(TOPIC)
+                .sensitive("Message")
+                .rejects("PhoneNumber", "MessageDeduplicationId")
+                .withoutEffect("MessageGroupId");
     }
 
     /** An empty policy passes everything. */
@@ -53,11 +59,8 @@ public record Publisher(SnsSettings settings) {
         return SnsJson.object(policy).isEmpty() ? _ -> true : settings.filters().apply(policy);
     }
 
-    private PublishResponse publish(RequestContext context, PublishRequest request) {
-        require(request.phoneNumber() == null, "Gantry does not send SMS");
-        require(
-                request.messageDeduplicationId() == null,
-                "MessageDeduplicationId is only for FIFO topics");
+    private SdkPojo publish(RequestContext context, PublishRequest request) {
+
         require(!request.message().isEmpty(), "Empty message");
         require(
                 request.subject() == null || request.subject().matches("[^\\p{Cntrl}]{1,100}"),
@@ -68,7 +71,7 @@ public record Publisher(SnsSettings settings) {
         Resource<TopicRow> topic =
                 SnsRequests.get(
                         context,
-                        SnsState.TOPICS,
+                        TOPIC,
                         request.topicArn() == null ? request.targetArn() : request.topicArn());
         var attributes = new TreeMap<String, Message.Attribute>();
         request.messageAttributes()

@@ -2,23 +2,41 @@ package io.gantry.control.services.sns.api;
 
 import io.gantry.common.model.Arn;
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.ForeignAccounts;
-import io.gantry.control.aws.Pages;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.Paging;
+import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.AccountRegion;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
+import io.gantry.control.services.sns.core.SnsState;
+import io.gantry.control.services.sns.core.SubscriptionRow;
+import io.gantry.control.services.sns.core.TopicRow;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.services.sns.model.Tag;
 
-/** Resolves ARNs, and creates the errors and pages of SNS. */
+/** Declares the resources of SNS, and validates the ARNs that name them. */
 final class SnsRequests {
-    private static final int PAGE_SIZE = 100;
+    static final ErrorType INVALID = new ErrorType("InvalidParameter");
+    static final Paging PAGING = new Paging(100, INVALID);
+    private static final ErrorType NOT_FOUND = new ErrorType(404, "NotFound");
+    private static final TagRules TAGS =
+            new TagRules("sns:TagResource", INVALID)
+                    .tooMany(new ErrorType("TagLimitExceeded"))
+                    .notFound(new ErrorType(404, "ResourceNotFound"));
+
+    static final ApiResource<TopicRow> TOPIC =
+            ApiResource.of(SnsState.TOPICS, "sns:topic", "")
+                    .namedBy(
+                            request ->
+                                    RequestMembers.text(request, "TopicArn", "TargetArn", "Name"))
+                    .notFound(_ -> NOT_FOUND.apply("Topic does not exist"))
+                    .tags(TAGS);
+    static final ApiResource<SubscriptionRow> SUBSCRIPTION =
+            ApiResource.of(SnsState.SUBSCRIPTIONS, "sns:subscription", "")
+                    .namedBy("SubscriptionArn")
+                    .notFound(_ -> NOT_FOUND.apply("Subscription does not exist"));
 
     private SnsRequests() {}
 
@@ -26,12 +44,12 @@ final class SnsRequests {
     static String id(RequestContext context, @Nullable String text) {
         Arn arn = arn(text);
         require(arn.region().equals(context.region().region()), "TopicArn is in another region");
-        if (!arn.account().equals(context.region().account())
-                && !ForeignAccounts.isForeign(context, arn.account())) {
+        String id = TOPIC.nameIn(context.scope(), arn.toString());
+        if (id == null) {
             throw AwsErrors.of(
                     403, "AuthorizationError", "The topics of another account cannot be used.");
         }
-        return arn.resource();
+        return id;
     }
 
     static Arn arn(@Nullable String text) {
@@ -45,39 +63,9 @@ final class SnsRequests {
         return arn;
     }
 
-    static <M> Resource<M> get(RequestContext context, ResourceType<M> type, @Nullable String arn) {
-        String id = id(context, arn);
-        Resource<M> row = type.find(context.state(), id);
-        if (row == null) {
-            throw AwsErrors.of(404, "NotFound", type.notFound(id).message());
-        }
-        return row;
-    }
-
-    static <M> Pages.Page<Resource<M>> page(
-            RequestContext context, ResourceType<M> type, String prefix, @Nullable String token) {
-        Pages pages =
-                Pages.of(
-                        SnsRequests::invalid,
-                        PAGE_SIZE,
-                        PAGE_SIZE,
-                        null,
-                        token,
-                        List.of(type.name(), prefix));
-        String last = pages.last(id -> id);
-        return pages.cut(
-                type.list(context.state(), prefix)
-                        .filter(row -> last == null || row.id().compareTo(last) > 0),
-                Resource::id);
-    }
-
-    /** Skips incomplete tags, as permissions are derived before validation. */
-    static Map<String, String> tags(List<Tag> tags) {
-        var byKey = new TreeMap<String, String>();
-        tags.stream()
-                .filter(tag -> tag != null && tag.key() != null)
-                .forEach(tag -> byKey.put(tag.key(), Objects.requireNonNullElse(tag.value(), "")));
-        return byKey;
+    static <M> Resource<M> get(RequestContext context, ApiResource<M> resource, String arn) {
+        id(context, arn);
+        return resource.get(context.scope(), arn);
     }
 
     static void require(boolean holds, String reason) {
@@ -87,6 +75,6 @@ final class SnsRequests {
     }
 
     static AwsServiceException invalid(String reason) {
-        return AwsErrors.of("InvalidParameter", "Invalid parameter: " + reason);
+        return INVALID.apply("Invalid parameter: " + reason);
     }
 }

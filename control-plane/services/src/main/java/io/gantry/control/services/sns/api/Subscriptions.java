@@ -1,13 +1,19 @@
 package io.gantry.control.services.sns.api;
 
+import static io.gantry.control.services.sns.api.SnsRequests.PAGING;
+import static io.gantry.control.services.sns.api.SnsRequests.SUBSCRIPTION;
+import static io.gantry.control.services.sns.api.SnsRequests.TOPIC;
 import static io.gantry.control.services.sns.core.SnsState.SUBSCRIPTIONS;
-import static io.gantry.control.services.sns.core.SnsState.TOPICS;
 
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.IdSource;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestContexts;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -28,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.sns.model.ConfirmSubscriptionRequest;
 import software.amazon.awssdk.services.sns.model.ConfirmSubscriptionResponse;
 import software.amazon.awssdk.services.sns.model.GetSubscriptionAttributesRequest;
@@ -37,94 +44,103 @@ import software.amazon.awssdk.services.sns.model.ListSubscriptionsByTopicRespons
 import software.amazon.awssdk.services.sns.model.ListSubscriptionsRequest;
 import software.amazon.awssdk.services.sns.model.ListSubscriptionsResponse;
 import software.amazon.awssdk.services.sns.model.SetSubscriptionAttributesRequest;
-import software.amazon.awssdk.services.sns.model.SetSubscriptionAttributesResponse;
 import software.amazon.awssdk.services.sns.model.SubscribeRequest;
 import software.amazon.awssdk.services.sns.model.SubscribeResponse;
 import software.amazon.awssdk.services.sns.model.Subscription;
 import software.amazon.awssdk.services.sns.model.UnsubscribeRequest;
-import software.amazon.awssdk.services.sns.model.UnsubscribeResponse;
 
 /** The operations on subscriptions. */
 public record Subscriptions(SnsSettings settings) {
     private static final int MAX_ENDPOINT_LENGTH = 2_048;
+    private static final String ATTRIBUTES =
+            "RawMessageDelivery, DeliveryPolicy, FilterPolicy or FilterPolicyScope";
 
-    public void serve(Operations operations) {
-        operations
-                .writesUnhashed(SubscribeRequest.class, this::subscribe)
-                .writesUnsigned(
+    public void declare(ServiceApi service, RequestContexts contexts) {
+        service.write(SubscribeRequest.class, this::subscribe)
+                .on(TOPIC)
+                .condition("sns:Protocol", SubscribeRequest::protocol)
+                .condition("sns:Endpoint", SubscribeRequest::endpoint)
+                .alsoNeeds((_, request) -> invocation(request))
+                .sensitive("Endpoint")
+                .restricts("Protocol", "http, https, lambda, email or email-json")
+                .restricts("Attributes", ATTRIBUTES);
+        service.writeVoid(UnsubscribeRequest.class, Subscriptions::unsubscribe)
+                .on(TOPIC, Subscriptions::topicOf);
+        service.read(GetSubscriptionAttributesRequest.class, Subscriptions::attributes)
+                .on(TOPIC, Subscriptions::topicOf);
+        service.writeVoid(SetSubscriptionAttributesRequest.class, this::setAttribute)
+                .on(TOPIC, Subscriptions::topicOf)
+                .restricts("AttributeName", ATTRIBUTES);
+        service.read(ListSubscriptionsRequest.class, Subscriptions::list);
+        service.read(ListSubscriptionsByTopicRequest.class, Subscriptions::listByTopic).on(TOPIC);
+        service.serveUnsigned(
                         ConfirmSubscriptionRequest.class,
-                        request -> {
+                        (caller, request) -> {
                             Arn topic = SnsRequests.arn(request.topicArn());
-                            return new AccountRegion(topic.region(), topic.account());
-                        },
-                        Subscriptions::confirm)
-                .writes(
-                        UnsubscribeRequest.class,
-                        (context, request) -> {
-                            String id = SnsRequests.id(context, request.subscriptionArn());
-                            if (SUBSCRIPTIONS.find(context.state(), id) != null) {
-                                context.resources(SUBSCRIPTIONS).delete(id);
-                            }
-                            return UnsubscribeResponse.builder().build();
+                            var region = new AccountRegion(topic.region(), topic.account());
+                            return confirm(contexts.writing(caller, region, null), request);
                         })
-                .reads(GetSubscriptionAttributesRequest.class, Subscriptions::attributes)
-                .writes(
-                        SetSubscriptionAttributesRequest.class,
-                        (context, request) -> {
-                            context.resources(SUBSCRIPTIONS)
-                                    .put(
-                                            () -> {
-                                                Resource<SubscriptionRow> row =
-                                                        SnsRequests.get(
-                                                                context,
-                                                                SUBSCRIPTIONS,
-                                                                request.subscriptionArn());
-                                                return row.withModel(
-                                                        row.model()
-                                                                .withAttributes(
-                                                                        Attributes.ofSubscription(
-                                                                                settings,
-                                                                                row.model()
-                                                                                        .attributes(),
-                                                                                Attributes.one(
-                                                                                        request
-                                                                                                .attributeName(),
-                                                                                        request
-                                                                                                .attributeValue()))));
-                                            });
-                            return SetSubscriptionAttributesResponse.builder().build();
-                        })
-                .reads(
-                        ListSubscriptionsRequest.class,
-                        (context, request) -> {
-                            Pages.Page<Resource<SubscriptionRow>> page =
-                                    SnsRequests.page(
-                                            context, SUBSCRIPTIONS, "", request.nextToken());
-                            return ListSubscriptionsResponse.builder()
-                                    .subscriptions(summaries(context, page))
-                                    .nextToken(page.nextToken())
-                                    .build();
-                        })
-                .reads(
-                        ListSubscriptionsByTopicRequest.class,
-                        (context, request) -> {
-                            Pages.Page<Resource<SubscriptionRow>> page =
-                                    SnsRequests.page(
-                                            context,
-                                            SUBSCRIPTIONS,
-                                            SnsRequests.get(context, TOPICS, request.topicArn())
-                                                            .id()
-                                                    + ':',
-                                            request.nextToken());
-                            return ListSubscriptionsByTopicResponse.builder()
-                                    .subscriptions(summaries(context, page))
-                                    .nextToken(page.nextToken())
-                                    .build();
-                        });
+                .sensitive("Token")
+                .withoutEffect("AuthenticateOnUnsubscribe");
     }
 
-    private SubscribeResponse subscribe(RequestContext context, SubscribeRequest request) {
-        Resource<TopicRow> topic = SnsRequests.get(context, TOPICS, request.topicArn());
+    /** The resource of an operation on a subscription is its topic. */
+    private static List<String> topicOf(Scope scope, SdkPojo request) {
+        String arn = RequestMembers.text(request, "SubscriptionArn");
+        String id = SUBSCRIPTION.nameIn(scope, arn);
+        return List.of(id == null ? arn : id.split(":", -1)[0]);
+    }
+
+    /**
+     * A function has no resource policy and confirms nothing, so the caller must be allowed to
+     * invoke it.
+     */
+    private static List<Permission> invocation(SubscribeRequest request) {
+        return "lambda".equalsIgnoreCase(request.protocol()) && request.endpoint() != null
+                ? List.of(Permission.of("lambda:InvokeFunction", request.endpoint()))
+                : List.of();
+    }
+
+    private static void unsubscribe(RequestContext context, UnsubscribeRequest request) {
+        String id = SnsRequests.id(context, request.subscriptionArn());
+        if (SUBSCRIPTIONS.find(context.state(), id) != null) {
+            context.resources(SUBSCRIPTIONS).delete(id);
+        }
+    }
+
+    private void setAttribute(RequestContext context, SetSubscriptionAttributesRequest request) {
+        SnsRequests.id(context, request.subscriptionArn());
+        var change = Attributes.one(request.attributeName(), request.attributeValue());
+        SUBSCRIPTION.update(
+                context,
+                request,
+                row -> {
+                    var merged =
+                            Attributes.ofSubscription(settings, row.model().attributes(), change);
+                    return row.withModel(row.model().withAttributes(merged));
+                });
+    }
+
+    private static SdkPojo list(RequestContext context, ListSubscriptionsRequest request) {
+        var page = PAGING.page(request, SUBSCRIPTION.list(context.scope()));
+        return ListSubscriptionsResponse.builder()
+                .subscriptions(summaries(context, page))
+                .nextToken(page.nextToken())
+                .build();
+    }
+
+    private static SdkPojo listByTopic(
+            RequestContext context, ListSubscriptionsByTopicRequest request) {
+        String topic = SnsRequests.get(context, TOPIC, request.topicArn()).id();
+        var page = PAGING.page(request, SnsState.subscriptions(context.state(), topic).stream());
+        return ListSubscriptionsByTopicResponse.builder()
+                .subscriptions(summaries(context, page))
+                .nextToken(page.nextToken())
+                .build();
+    }
+
+    private SdkPojo subscribe(RequestContext context, SubscribeRequest request) {
+        Resource<TopicRow> topic = SnsRequests.get(context, TOPIC, request.topicArn());
         String protocol = request.protocol().toLowerCase(Locale.ROOT);
         String endpoint = Objects.requireNonNullElse(request.endpoint(), "");
         validateEndpoint(protocol, endpoint);
@@ -190,8 +206,7 @@ public record Subscriptions(SnsSettings settings) {
      * The token is the caller's only credential, so an unknown topic gets the same error as a wrong
      * token.
      */
-    private static ConfirmSubscriptionResponse confirm(
-            RequestContext context, ConfirmSubscriptionRequest request) {
+    private static SdkPojo confirm(RequestContext context, ConfirmSubscriptionRequest request) {
         byte[] token = request.token().getBytes(StandardCharsets.UTF_8);
         Resource<SubscriptionRow> row =
                 SnsState.subscriptions(context.state(), SnsRequests.id(context, request.topicArn()))
@@ -215,10 +230,10 @@ public record Subscriptions(SnsSettings settings) {
         return ConfirmSubscriptionResponse.builder().subscriptionArn(row.model().arn()).build();
     }
 
-    private static GetSubscriptionAttributesResponse attributes(
+    private static SdkPojo attributes(
             RequestContext context, GetSubscriptionAttributesRequest request) {
         SubscriptionRow row =
-                SnsRequests.get(context, SUBSCRIPTIONS, request.subscriptionArn()).model();
+                SnsRequests.get(context, SUBSCRIPTION, request.subscriptionArn()).model();
         var attributes = new TreeMap<>(row.attributes());
         attributes.putAll(
                 Map.of(
