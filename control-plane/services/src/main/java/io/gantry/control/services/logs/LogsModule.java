@@ -5,17 +5,14 @@ import io.gantry.common.wire.Violations;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.logs.api.EventIngestion;
 import io.gantry.control.services.logs.api.EventQueries;
 import io.gantry.control.services.logs.api.LogDeliveries;
 import io.gantry.control.services.logs.api.LogGroups;
-import io.gantry.control.services.logs.api.LogPermissions;
 import io.gantry.control.services.logs.api.LogStreams;
-import io.gantry.control.services.logs.api.LogTags;
 import io.gantry.control.services.logs.api.MetricFilters;
 import io.gantry.control.services.logs.api.ResourcePolicies;
 import java.util.List;
@@ -23,13 +20,9 @@ import java.util.stream.Stream;
 
 /** Serves CloudWatch Logs. */
 public record LogsModule(NodeContext node) implements ServiceModule {
-    @Override
-    public Permissions permissions() {
-        return LogPermissions.declare();
-    }
 
     @Override
-    public List<Api> apis() {
+    public List<ServiceApi> services() {
         Api api =
                 Api.json("logs", "Logs_20140328")
                         .violations(
@@ -37,16 +30,15 @@ public record LogsModule(NodeContext node) implements ServiceModule {
                                         AwsErrors.of(
                                                 "InvalidParameterException",
                                                 Violations.sentence(found)));
-        var operations = new Operations(node, api);
-        LogGroups.serve(operations);
-        LogTags.serve(operations);
-        LogStreams.serve(operations);
-        new EventIngestion(node).serve(operations);
-        EventQueries.serve(operations);
-        MetricFilters.serve(operations);
-        ResourcePolicies.serve(operations);
-        LogDeliveries.serve(operations);
-        return List.of(api);
+        var service = ServiceApi.regional(node, api);
+        LogGroups.declare(service);
+        LogStreams.declare(service);
+        new EventIngestion(node).declare(service);
+        EventQueries.declare(service);
+        MetricFilters.declare(service);
+        ResourcePolicies.declare(service);
+        LogDeliveries.declare(service);
+        return List.of(service);
     }
 
     @Override

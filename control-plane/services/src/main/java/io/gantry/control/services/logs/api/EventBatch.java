@@ -1,6 +1,6 @@
 package io.gantry.control.services.logs.api;
 
-import static io.gantry.control.services.logs.api.LogRequests.invalid;
+import static io.gantry.control.services.logs.api.LogRequests.INVALID;
 
 import io.gantry.control.services.logs.core.Retention;
 import io.gantry.control.services.logs.store.LogEvent;
@@ -37,11 +37,12 @@ record EventBatch(List<LogEvent> accepted, int skipped, @Nullable RejectedLogEve
             bytes += event.size();
         }
         if (bytes > MAX_BYTES) {
-            throw invalid("Upload too large: " + bytes + " bytes exceeds limit of " + MAX_BYTES);
+            throw INVALID.apply(
+                    "Upload too large: " + bytes + " bytes exceeds limit of " + MAX_BYTES);
         }
         for (int i = 1; i < events.size(); i++) {
             if (events.get(i).timestampMillis() < events.get(i - 1).timestampMillis()) {
-                throw invalid(
+                throw INVALID.apply(
                         "Log events in a single PutLogEvents request must be in chronological order.");
             }
         }
@@ -53,7 +54,7 @@ record EventBatch(List<LogEvent> accepted, int skipped, @Nullable RejectedLogEve
         if (start < end
                 && accepted.getLast().timestampMillis() - accepted.getFirst().timestampMillis()
                         > MAX_SPAN_MILLIS) {
-            throw invalid(
+            throw INVALID.apply(
                     "The batch of log events in a single PutLogEvents request cannot span more than 24 hours.");
         }
         var rejected =

@@ -1,9 +1,12 @@
 package io.gantry.control.services.logs.api;
 
+import static io.gantry.control.services.logs.api.LogRequests.INVALID;
+
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.logs.core.Extent;
@@ -17,6 +20,7 @@ import io.gantry.control.services.logs.store.SegmentCodec;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutLogEventsRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutLogEventsResponse;
 
@@ -33,11 +37,15 @@ public final class EventIngestion {
         quotaBytes = node.storage().logQuotaBytes();
     }
 
-    public void serve(Operations operations) {
-        operations.writesUnhashed(PutLogEventsRequest.class, this::put);
+    public void declare(ServiceApi service) {
+        service.write(PutLogEventsRequest.class, this::put)
+                .permissions(LogRequests::onContents)
+                .level(Operation.Level.DATA_WRITE)
+                .sensitive()
+                .withoutEffect("sequenceToken", "entity");
     }
 
-    private PutLogEventsResponse put(RequestContext context, PutLogEventsRequest request) {
+    private SdkPojo put(RequestContext context, PutLogEventsRequest request) {
         State state = context.state();
         LogStream stream =
                 LogRequests.stream(state, request.logGroupName(), request.logStreamName());
@@ -80,7 +88,7 @@ public final class EventIngestion {
             return LogCommands.NO_OFFSET;
         }
         if (!header.matches("\\d{1,18}")) {
-            throw LogRequests.invalid(OFFSET_HEADER + " must be a number that is not negative.");
+            throw INVALID.apply(OFFSET_HEADER + " must be a number that is not negative.");
         }
         return Long.parseLong(header) + batch.skipped();
     }

@@ -1,10 +1,10 @@
 package io.gantry.control.services.logs.api;
 
-import static io.gantry.control.services.logs.api.LogRequests.invalid;
+import static io.gantry.control.services.logs.api.LogRequests.INVALID;
 
 import io.gantry.common.check.Check;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.logs.core.LogStream;
 import io.gantry.control.services.logs.core.LogsState;
@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatchlogs.model.FilterLogEventsRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.FilterLogEventsResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.FilteredLogEvent;
@@ -32,15 +33,17 @@ public final class EventQueries {
 
     private EventQueries() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .reads(GetLogEventsRequest.class, EventQueries::get)
-                .reads(FilterLogEventsRequest.class, EventQueries::filter);
+    public static void declare(ServiceApi service) {
+        service.read(GetLogEventsRequest.class, EventQueries::get)
+                .permissions(LogRequests::onContents)
+                .withoutEffect("unmask");
+        service.read(FilterLogEventsRequest.class, EventQueries::filter)
+                .permissions(LogRequests::onContents)
+                .withoutEffect("interleaved", "unmask");
     }
 
-    private static GetLogEventsResponse get(RequestContext context, GetLogEventsRequest request) {
-        String group =
-                LogRequests.group(context, request.logGroupName(), request.logGroupIdentifier());
+    private static SdkPojo get(RequestContext context, GetLogEventsRequest request) {
+        String group = LogRequests.group(context, request);
         State state = context.state();
         LogStream stream = LogRequests.stream(state, group, request.logStreamName());
         long start = start(context, group, request.startTime());
@@ -82,12 +85,20 @@ public final class EventQueries {
                 .build();
     }
 
-    private static FilterLogEventsResponse filter(
-            RequestContext context, FilterLogEventsRequest request) {
-        String group =
-                LogRequests.group(context, request.logGroupName(), request.logGroupIdentifier());
+    private static SdkPojo filter(RequestContext context, FilterLogEventsRequest request) {
+        String group = LogRequests.group(context, request);
         State state = context.state();
-        EventToken token = EventToken.parse(request.nextToken());
+        // The times are left out, as a client that follows a log moves them.
+        String suffix =
+                "."
+                        + Objects.hash(
+                                group,
+                                request.logStreamNames(),
+                                request.logStreamNamePrefix(),
+                                request.filterPattern());
+        String given = request.nextToken();
+        // The suffix of other filters remains, and makes the token invalid.
+        EventToken token = EventToken.parse(given == null ? null : given.replace(suffix, ""));
         boolean forward =
                 token == null ? !Boolean.FALSE.equals(request.startFromHead()) : token.forward();
         var query =
@@ -105,7 +116,10 @@ public final class EventQueries {
                                 .map(entry -> filtered(state, entry.getKey(), entry.getValue()))
                                 .toList())
                 .searchedLogStreams(List.<SearchedLogStream>of())
-                .nextToken(page.next() == null ? null : new EventToken(forward, page.next()).text())
+                .nextToken(
+                        page.next() == null
+                                ? null
+                                : new EventToken(forward, page.next()).text() + suffix)
                 .build();
     }
 
@@ -116,7 +130,7 @@ public final class EventQueries {
                     state, group, LogRequests.orEmpty(request.logStreamNamePrefix()));
         }
         if (request.logStreamNamePrefix() != null) {
-            throw invalid("logStreamNames and logStreamNamePrefix are mutually exclusive.");
+            throw INVALID.apply("logStreamNames and logStreamNamePrefix are mutually exclusive.");
         }
         return request.logStreamNames().stream()
                 .distinct()

@@ -1,5 +1,7 @@
 package io.gantry.control.services.logs.api;
 
+import static io.gantry.control.services.logs.api.LogRequests.INVALID;
+
 import io.gantry.control.services.logs.store.EventPosition;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -23,7 +25,7 @@ record EventToken(boolean forward, EventPosition position) {
                     text.startsWith(FORWARD),
                     EventPosition.parse(new String(position, StandardCharsets.UTF_8)));
         } catch (IllegalArgumentException malformed) {
-            throw LogRequests.invalid("The specified nextToken is invalid.");
+            throw INVALID.apply("The specified nextToken is invalid.");
         }
     }
 

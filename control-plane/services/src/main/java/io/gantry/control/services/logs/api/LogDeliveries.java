@@ -1,14 +1,19 @@
 package io.gantry.control.services.logs.api;
 
+import static io.gantry.control.aws.ErrorType.VALIDATION;
+import static io.gantry.control.services.logs.api.LogRequests.GROUP;
+import static io.gantry.control.services.logs.api.LogRequests.PAGING;
+import static io.gantry.control.services.logs.api.LogRequests.TAGS;
 import static io.gantry.control.services.logs.core.Deliveries.DELIVERIES;
 import static io.gantry.control.services.logs.core.Deliveries.DESTINATIONS;
 import static io.gantry.control.services.logs.core.Deliveries.SOURCES;
 
 import io.gantry.common.check.Check;
-import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.services.logs.core.Deliveries;
@@ -16,15 +21,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatchlogs.model.CreateDeliveryRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.CreateDeliveryResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteDeliveryDestinationRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteDeliveryDestinationResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteDeliveryRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteDeliveryResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteDeliverySourceRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteDeliverySourceResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.Delivery;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeliveryDestination;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeliveryDestinationConfiguration;
@@ -50,122 +52,106 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.PutDeliverySourceRes
 
 /** Serves deliveries, by which an application load balancer's access logs reach a log group. */
 public final class LogDeliveries {
-    static final String SOURCE = "delivery-source:";
-    static final String DESTINATION = "delivery-destination:";
-    static final String DELIVERY = "delivery:";
-
-    /** The types by the beginning of their ARNs' resource part. */
-    private static final Map<String, ResourceType<?>> TYPES =
-            Map.of(SOURCE, SOURCES, DESTINATION, DESTINATIONS, DELIVERY, DELIVERIES);
+    static final ApiResource<DeliverySource> SOURCE =
+            ApiResource.of(SOURCES, "logs:delivery-source", "delivery-source:")
+                    .namedBy("name")
+                    .tags(TAGS);
+    static final ApiResource<DeliveryDestination> DESTINATION =
+            ApiResource.of(DESTINATIONS, "logs:delivery-destination", "delivery-destination:")
+                    .namedBy("name")
+                    .tags(TAGS);
+    static final ApiResource<Delivery> DELIVERY =
+            ApiResource.of(DELIVERIES, "logs:delivery", "delivery:").namedBy("id").tags(TAGS);
 
     private static final String LOG_TYPE = "ALB_ACCESS_LOGS";
 
     private LogDeliveries() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(PutDeliverySourceRequest.class, LogDeliveries::putSource)
-                .writes(PutDeliveryDestinationRequest.class, LogDeliveries::putDestination)
-                .writes(CreateDeliveryRequest.class, LogDeliveries::create)
-                .reads(
-                        GetDeliverySourceRequest.class,
-                        (context, request) ->
-                                GetDeliverySourceResponse.builder()
-                                        .deliverySource(
-                                                source(
-                                                        context.resources(SOURCES)
-                                                                .get(request.name())))
-                                        .build())
-                .reads(
-                        GetDeliveryDestinationRequest.class,
-                        (context, request) ->
-                                GetDeliveryDestinationResponse.builder()
-                                        .deliveryDestination(
-                                                destination(
-                                                        context.resources(DESTINATIONS)
-                                                                .get(request.name())))
-                                        .build())
-                .reads(
-                        GetDeliveryRequest.class,
-                        (context, request) ->
-                                GetDeliveryResponse.builder()
-                                        .delivery(
-                                                delivery(
-                                                        context.resources(DELIVERIES)
-                                                                .get(request.id())))
-                                        .build())
-                .reads(
-                        DescribeDeliverySourcesRequest.class,
-                        (context, request) -> {
-                            var page = page(context, SOURCES, request.limit(), request.nextToken());
-                            return DescribeDeliverySourcesResponse.builder()
-                                    .deliverySources(
-                                            page.rows().stream()
-                                                    .map(LogDeliveries::source)
-                                                    .toList())
-                                    .nextToken(page.nextToken())
-                                    .build();
-                        })
-                .reads(
-                        DescribeDeliveryDestinationsRequest.class,
-                        (context, request) -> {
-                            var page =
-                                    page(
-                                            context,
-                                            DESTINATIONS,
-                                            request.limit(),
-                                            request.nextToken());
-                            return DescribeDeliveryDestinationsResponse.builder()
-                                    .deliveryDestinations(
-                                            page.rows().stream()
-                                                    .map(LogDeliveries::destination)
-                                                    .toList())
-                                    .nextToken(page.nextToken())
-                                    .build();
-                        })
-                .reads(
-                        DescribeDeliveriesRequest.class,
-                        (context, request) -> {
-                            var page =
-                                    page(context, DELIVERIES, request.limit(), request.nextToken());
-                            return DescribeDeliveriesResponse.builder()
-                                    .deliveries(
-                                            page.rows().stream()
-                                                    .map(LogDeliveries::delivery)
-                                                    .toList())
-                                    .nextToken(page.nextToken())
-                                    .build();
-                        })
-                .writes(
-                        DeleteDeliverySourceRequest.class,
-                        (context, request) -> {
-                            context.resources(SOURCES).delete(request.name());
-                            return DeleteDeliverySourceResponse.builder().build();
-                        })
-                .writes(
-                        DeleteDeliveryDestinationRequest.class,
-                        (context, request) -> {
-                            context.resources(DESTINATIONS).delete(request.name());
-                            return DeleteDeliveryDestinationResponse.builder().build();
-                        })
-                .writes(
-                        DeleteDeliveryRequest.class,
-                        (context, request) -> {
-                            context.resources(DELIVERIES).delete(request.id());
-                            return DeleteDeliveryResponse.builder().build();
-                        });
+    public static void declare(ServiceApi service) {
+        service.write(PutDeliverySourceRequest.class, LogDeliveries::putSource)
+                .creates(SOURCE)
+                .alsoNeeds((_, request) -> List.of(vendedDelivery(request)))
+                .restricts("resourceArn", "an application load balancer")
+                .restricts("logType", LOG_TYPE)
+                .rejectsInHandler("deliverySourceConfiguration");
+        service.write(PutDeliveryDestinationRequest.class, LogDeliveries::putDestination)
+                .creates(DESTINATION)
+                .restricts("deliveryDestinationConfiguration", "a log group")
+                .restricts("deliveryDestinationType", "CWL")
+                .restricts("outputFormat", "plain")
+                .withoutEffect("roleArn");
+        service.write(CreateDeliveryRequest.class, LogDeliveries::create)
+                .creates(DELIVERY)
+                .on(SOURCE, "deliverySourceName")
+                .on(DESTINATION, "deliveryDestinationArn")
+                .restricts("fieldDelimiter", "a space")
+                .rejectsInHandler("recordFields", "s3DeliveryConfiguration");
+        service.read(GetDeliverySourceRequest.class, LogDeliveries::getSource).on(SOURCE);
+        service.writeVoid(DeleteDeliverySourceRequest.class, SOURCE::delete).on(SOURCE);
+        service.read(DescribeDeliverySourcesRequest.class, LogDeliveries::listSources)
+                .withoutEffect("resourceArns");
+        service.read(GetDeliveryDestinationRequest.class, LogDeliveries::getDestination)
+                .on(DESTINATION);
+        service.writeVoid(DeleteDeliveryDestinationRequest.class, DESTINATION::delete)
+                .on(DESTINATION);
+        service.read(DescribeDeliveryDestinationsRequest.class, LogDeliveries::listDestinations)
+                .withoutEffect("names");
+        service.read(GetDeliveryRequest.class, LogDeliveries::getDelivery).on(DELIVERY);
+        service.writeVoid(DeleteDeliveryRequest.class, DELIVERY::delete).on(DELIVERY);
+        service.read(DescribeDeliveriesRequest.class, LogDeliveries::listDeliveries)
+                .withoutEffect("deliverySourceNames");
     }
 
-    /** The type that an ARN with this prefix of service, region and account names; else null. */
-    static @Nullable ResourceType<?> typeOf(String prefix, String arn) {
-        return arn.startsWith(prefix)
-                ? TYPES.get(arn.substring(prefix.length(), arn.lastIndexOf(':') + 1))
-                : null;
+    private static Permission vendedDelivery(SdkPojo request) {
+        return Permission.of(
+                "elasticloadbalancing:AllowVendedLogDeliveryForResource",
+                RequestMembers.text(request, "resourceArn"));
     }
 
-    private static PutDeliverySourceResponse putSource(
-            RequestContext context, PutDeliverySourceRequest request) {
-        require(
+    private static SdkPojo getSource(RequestContext context, SdkPojo request) {
+        return GetDeliverySourceResponse.builder()
+                .deliverySource(source(SOURCE.get(context, request)))
+                .build();
+    }
+
+    private static SdkPojo listSources(RequestContext context, SdkPojo request) {
+        var page = PAGING.page(request, SOURCE.list(context.scope()));
+        return DescribeDeliverySourcesResponse.builder()
+                .deliverySources(page.map(LogDeliveries::source))
+                .nextToken(page.nextToken())
+                .build();
+    }
+
+    private static SdkPojo getDestination(RequestContext context, SdkPojo request) {
+        return GetDeliveryDestinationResponse.builder()
+                .deliveryDestination(destination(DESTINATION.get(context, request)))
+                .build();
+    }
+
+    private static SdkPojo listDestinations(RequestContext context, SdkPojo request) {
+        var page = PAGING.page(request, DESTINATION.list(context.scope()));
+        return DescribeDeliveryDestinationsResponse.builder()
+                .deliveryDestinations(page.map(LogDeliveries::destination))
+                .nextToken(page.nextToken())
+                .build();
+    }
+
+    private static SdkPojo getDelivery(RequestContext context, SdkPojo request) {
+        return GetDeliveryResponse.builder()
+                .delivery(delivery(DELIVERY.get(context, request)))
+                .build();
+    }
+
+    private static SdkPojo listDeliveries(RequestContext context, SdkPojo request) {
+        var page = PAGING.page(request, DELIVERY.list(context.scope()));
+        return DescribeDeliveriesResponse.builder()
+                .deliveries(page.map(LogDeliveries::delivery))
+                .nextToken(page.nextToken())
+                .build();
+    }
+
+    private static SdkPojo putSource(RequestContext context, PutDeliverySourceRequest request) {
+        VALIDATION.unless(
                 request.resourceArn()
                                 .startsWith(
                                         context.arn("elasticloadbalancing", "loadbalancer/app/"))
@@ -174,79 +160,77 @@ public final class LogDeliveries {
                         + LOG_TYPE
                         + '.');
         // Workers write the logs with their own keys.
-        require(
+        VALIDATION.unless(
                 context.region()
                         .account()
                         .equals(
                                 Check.present(context.node().replica().state().realm(), "realm")
                                         .account()),
                 "Only the installation's home account can have access logs.");
-        require(
+
+        VALIDATION.unless(
                 request.deliverySourceConfiguration().isEmpty(),
                 "deliverySourceConfiguration is not supported.");
         var source =
                 DeliverySource.builder()
                         .name(request.name())
-                        .arn(context.arn("logs", SOURCE + request.name()))
+                        .arn(SOURCE.arn(context.region(), request.name()))
                         .resourceArns(request.resourceArn())
                         .service("elasticloadbalancing")
                         .logType(LOG_TYPE)
                         .build();
-        return PutDeliverySourceResponse.builder()
-                .deliverySource(
-                        source(put(context, SOURCES, request.name(), source, request.tags())))
-                .build();
+        var row = put(context, SOURCES, request.name(), source, RequestMembers.tags(request));
+        return PutDeliverySourceResponse.builder().deliverySource(source(row)).build();
     }
 
-    private static PutDeliveryDestinationResponse putDestination(
+    private static SdkPojo putDestination(
             RequestContext context, PutDeliveryDestinationRequest request) {
         DeliveryDestinationConfiguration target = request.deliveryDestinationConfiguration();
-        require(
+        VALIDATION.unless(
                 target != null
                         && (request.deliveryDestinationType() == null
                                 || request.deliveryDestinationType()
                                         == DeliveryDestinationType.CWL),
                 "The destination must be a log group.");
         String arn = Objects.requireNonNull(target).destinationResourceArn();
-        require(
+        VALIDATION.unless(
                 arn.startsWith(context.arn("logs", "log-group:")),
                 "The destination must be a log group of this account and region.");
-        LogRequests.group(context, null, arn);
-        require(
+        GROUP.get(context.scope(), arn);
+        VALIDATION.unless(
                 request.outputFormat() == null || request.outputFormat() == OutputFormat.PLAIN,
                 "outputFormat must be plain.");
         var destination =
                 DeliveryDestination.builder()
                         .name(request.name())
-                        .arn(context.arn("logs", DESTINATION + request.name()))
+                        .arn(DESTINATION.arn(context.region(), request.name()))
                         .deliveryDestinationType(DeliveryDestinationType.CWL)
                         .outputFormat(request.outputFormat())
                         .deliveryDestinationConfiguration(target)
                         .build();
+        var row =
+                put(
+                        context,
+                        DESTINATIONS,
+                        request.name(),
+                        destination,
+                        RequestMembers.tags(request));
         return PutDeliveryDestinationResponse.builder()
-                .deliveryDestination(
-                        destination(
-                                put(
-                                        context,
-                                        DESTINATIONS,
-                                        request.name(),
-                                        destination,
-                                        request.tags())))
+                .deliveryDestination(destination(row))
                 .build();
     }
 
-    private static CreateDeliveryResponse create(
-            RequestContext context, CreateDeliveryRequest request) {
-        require(
+    private static SdkPojo create(RequestContext context, CreateDeliveryRequest request) {
+        VALIDATION.unless(
                 request.recordFields().isEmpty()
                         && request.s3DeliveryConfiguration() == null
                         && (request.fieldDelimiter() == null
                                 || request.fieldDelimiter().equals(" ")),
                 "Lines have all fields, delimited by spaces: recordFields, s3DeliveryConfiguration and other delimiters are not supported.");
         String destination = Deliveries.nameIn(request.deliveryDestinationArn());
-        require(
+        VALIDATION.unless(
                 request.deliveryDestinationArn()
-                        .equals(context.arn("logs", DESTINATION + destination)),
+                        .equals(DESTINATION.arn(context.region(), destination)),
                 "deliveryDestinationArn must name a delivery destination of this account and region.");
         context.resources(SOURCES).get(request.deliverySourceName());
         context.resources(DESTINATIONS).get(destination);
@@ -254,7 +238,7 @@ public final class LogDeliveries {
         var delivery =
                 Delivery.builder()
                         .id(id)
-                        .arn(context.arn("logs", DELIVERY + id))
+                        .arn(DELIVERY.arn(context.region(), id))
                         .deliverySourceName(request.deliverySourceName())
                         .deliveryDestinationArn(request.deliveryDestinationArn())
                         .deliveryDestinationType(DeliveryDestinationType.CWL)
@@ -264,7 +248,7 @@ public final class LogDeliveries {
                 context.resources(DELIVERIES)
                         .create(
                                 Resource.of(id, delivery)
-                                        .withTags(LogTags.validate(request.tags()))
+                                        .withTags(RequestMembers.tags(request))
                                         .withReferences(
                                                 List.of(
                                                         SOURCES.reference(
@@ -284,22 +268,8 @@ public final class LogDeliveries {
                 () -> {
                     Resource<M> old = resources.find(name);
                     return (old == null ? Resource.of(name, model) : old.withModel(model))
-                            .plusTags(LogTags.validate(tags));
+                            .plusTags(tags);
                 });
-    }
-
-    private static <M> Pages.Page<Resource<M>> page(
-            RequestContext context,
-            ResourceType<M> type,
-            @Nullable Integer limit,
-            @Nullable String token) {
-        var pages = LogRequests.pages(limit, token);
-        String last = pages.last(id -> id);
-        return pages.cut(
-                context.resources(type)
-                        .list("")
-                        .filter(row -> last == null || row.id().compareTo(last) > 0),
-                Resource::id);
     }
 
     private static DeliverySource source(Resource<DeliverySource> row) {
@@ -312,11 +282,5 @@ public final class LogDeliveries {
 
     private static Delivery delivery(Resource<Delivery> row) {
         return row.model().copy(model -> model.tags(row.tags()));
-    }
-
-    private static void require(boolean condition, String message) {
-        if (!condition) {
-            throw AwsErrors.of("ValidationException", message);
-        }
     }
 }

@@ -1,10 +1,17 @@
 package io.gantry.control.services.logs.api;
 
-import static io.gantry.control.services.logs.api.LogRequests.invalid;
+import static io.gantry.control.services.logs.api.LogRequests.GROUP;
+import static io.gantry.control.services.logs.api.LogRequests.INVALID;
+import static io.gantry.control.services.logs.api.LogRequests.PAGING;
+import static io.gantry.control.services.logs.api.LogRequests.TAGS;
 import static io.gantry.control.services.logs.core.LogsState.GROUPS;
 
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.api.TagHandlers;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.logs.core.LogCommands;
@@ -14,20 +21,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatchlogs.model.CreateLogGroupRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.CreateLogGroupResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteLogGroupRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteLogGroupResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteRetentionPolicyRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteRetentionPolicyResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeLogGroupsRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeLogGroupsResponse;
+import software.amazon.awssdk.services.cloudwatchlogs.model.ListTagsForResourceRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.ListTagsLogGroupRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.LogGroup;
 import software.amazon.awssdk.services.cloudwatchlogs.model.LogGroupClass;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutLogGroupDeletionProtectionRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.PutLogGroupDeletionProtectionResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutRetentionPolicyRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.PutRetentionPolicyResponse;
+import software.amazon.awssdk.services.cloudwatchlogs.model.TagLogGroupRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.TagResourceRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.UntagLogGroupRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.UntagResourceRequest;
 
 /** Serves the operations on log groups. */
 public final class LogGroups {
@@ -38,26 +47,67 @@ public final class LogGroups {
 
     private LogGroups() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(CreateLogGroupRequest.class, LogGroups::create)
-                .writes(DeleteLogGroupRequest.class, LogGroups::delete)
-                .writes(PutRetentionPolicyRequest.class, LogGroups::putRetention)
-                .writes(DeleteRetentionPolicyRequest.class, LogGroups::deleteRetention)
-                .writes(PutLogGroupDeletionProtectionRequest.class, LogGroups::protect)
-                .reads(DescribeLogGroupsRequest.class, LogGroups::describe);
+    public static void declare(ServiceApi service) {
+        service.rejectsWith(INVALID);
+        service.writeVoid(CreateLogGroupRequest.class, LogGroups::create)
+                .permissions(LogRequests::onContents)
+                .permissions(LogGroups::tagOnCreate)
+                .rejects("kmsKeyId")
+                .restricts("logGroupClass", "STANDARD or INFREQUENT_ACCESS");
+        service.writeVoid(DeleteLogGroupRequest.class, LogGroups::delete)
+                .permissions(LogRequests::onContents);
+        service.writeVoid(PutRetentionPolicyRequest.class, LogGroups::putRetention)
+                .permissions(LogRequests::onContents);
+        service.writeVoid(DeleteRetentionPolicyRequest.class, LogGroups::deleteRetention)
+                .permissions(LogRequests::onContents);
+        service.writeVoid(PutLogGroupDeletionProtectionRequest.class, LogGroups::protect)
+                .permissions(LogRequests::onContents);
+        service.read(DescribeLogGroupsRequest.class, LogGroups::describe)
+                .permissions(LogRequests::onContents)
+                .withoutEffect("accountIdentifiers", "includeLinkedAccounts");
+        declareTags(service);
     }
 
-    private static CreateLogGroupResponse create(
-            RequestContext context, CreateLogGroupRequest request) {
-        LogRequests.rejectIfSet(request.kmsKeyId(), "kmsKeyId");
+    @SuppressWarnings("deprecation") // Clients still call the older operations.
+    private static void declareTags(ServiceApi service) {
+        service.tagOperations(
+                        TagResourceRequest.class,
+                        UntagResourceRequest.class,
+                        ListTagsForResourceRequest.class,
+                        GROUP,
+                        LogDeliveries.SOURCE,
+                        LogDeliveries.DESTINATION,
+                        LogDeliveries.DELIVERY)
+                .forEach(operation -> operation.validates(LogGroups::requireArn));
+        var tags = new TagHandlers(List.of(GROUP));
+        service.writeVoid(TagLogGroupRequest.class, tags::tag).permissions(LogRequests::onContents);
+        service.writeVoid(UntagLogGroupRequest.class, tags::untag)
+                .permissions(LogRequests::onContents);
+        service.read(ListTagsLogGroupRequest.class, tags::list)
+                .permissions(LogRequests::onContents);
+    }
+
+    private static void requireArn(SdkPojo request) {
+        INVALID.unless(
+                RequestMembers.text(request, "resourceArn").startsWith("arn:"),
+                "resourceArn must be the ARN of a log group.");
+    }
+
+    private static List<Permission> tagOnCreate(Scope scope, CreateLogGroupRequest request) {
+        var tag = LogRequests.onContents(scope.withAction("logs:TagResource"), request).getFirst();
+        return request.tags().isEmpty()
+                ? List.of()
+                : List.of(tag.with("logs:CreateAction", "CreateLogGroup"));
+    }
+
+    private static void create(RequestContext context, CreateLogGroupRequest request) {
         LogGroupClass type =
                 Objects.requireNonNullElse(request.logGroupClass(), LogGroupClass.STANDARD);
         if (type != LogGroupClass.STANDARD && type != LogGroupClass.INFREQUENT_ACCESS) {
-            throw invalid("logGroupClass must be STANDARD or INFREQUENT_ACCESS.");
+            throw INVALID.apply("logGroupClass must be STANDARD or INFREQUENT_ACCESS.");
         }
         String name = request.logGroupName();
-        String arn = context.arn("logs", "log-group:" + name);
+        String arn = GROUP.arn(context.region(), name);
         var group =
                 LogGroup.builder()
                         .logGroupName(name)
@@ -68,73 +118,49 @@ public final class LogGroups {
                                 Boolean.TRUE.equals(request.deletionProtectionEnabled()))
                         .build();
         context.resources(GROUPS)
-                .create(Resource.of(name, group).withTags(LogTags.validate(request.tags())));
-        return CreateLogGroupResponse.builder().build();
+                .create(Resource.of(name, group).withTags(TAGS.validate(request, "tags")));
     }
 
-    private static DeleteLogGroupResponse delete(
-            RequestContext context, DeleteLogGroupRequest request) {
+    private static void delete(RequestContext context, DeleteLogGroupRequest request) {
         context.commit(new LogCommands.DeleteGroup(request.logGroupName()));
-        return DeleteLogGroupResponse.builder().build();
     }
 
-    private static PutRetentionPolicyResponse putRetention(
-            RequestContext context, PutRetentionPolicyRequest request) {
+    private static void putRetention(RequestContext context, PutRetentionPolicyRequest request) {
         if (!RETENTION_DAYS.contains(request.retentionInDays())) {
-            throw invalid("Invalid retention value. Valid values are: " + RETENTION_DAYS);
+            throw INVALID.apply("Invalid retention value. Valid values are: " + RETENTION_DAYS);
         }
-        update(
-                context,
-                request.logGroupName(),
-                group -> group.retentionInDays(request.retentionInDays()));
-        return PutRetentionPolicyResponse.builder().build();
+        update(context, request, group -> group.retentionInDays(request.retentionInDays()));
     }
 
-    private static DeleteRetentionPolicyResponse deleteRetention(
+    private static void deleteRetention(
             RequestContext context, DeleteRetentionPolicyRequest request) {
-        update(context, request.logGroupName(), group -> group.retentionInDays(null));
-        return DeleteRetentionPolicyResponse.builder().build();
+        update(context, request, group -> group.retentionInDays(null));
     }
 
-    private static PutLogGroupDeletionProtectionResponse protect(
+    private static void protect(
             RequestContext context, PutLogGroupDeletionProtectionRequest request) {
         update(
                 context,
-                LogRequests.groupName(context, request.logGroupIdentifier()),
+                request,
                 group -> group.deletionProtectionEnabled(request.deletionProtectionEnabled()));
-        return PutLogGroupDeletionProtectionResponse.builder().build();
     }
 
     private static void update(
-            RequestContext context, String name, Consumer<LogGroup.Builder> change) {
-        context.resources(GROUPS).update(name, row -> row.withModel(row.model().copy(change)));
+            RequestContext context, SdkPojo request, Consumer<LogGroup.Builder> change) {
+        GROUP.update(context, request, row -> row.withModel(row.model().copy(change)));
     }
 
-    private static DescribeLogGroupsResponse describe(
-            RequestContext context, DescribeLogGroupsRequest request) {
+    private static SdkPojo describe(RequestContext context, DescribeLogGroupsRequest request) {
         if (request.logGroupNamePrefix() != null && request.logGroupNamePattern() != null) {
-            throw invalid("logGroupNamePrefix and logGroupNamePattern are mutually exclusive.");
+            throw INVALID.apply(
+                    "logGroupNamePrefix and logGroupNamePattern are mutually exclusive.");
         }
         String prefix = LogRequests.orEmpty(request.logGroupNamePrefix());
-        var pages =
-                LogRequests.pages(
-                        request.limit(),
-                        request.nextToken(),
-                        prefix,
-                        request.logGroupNamePattern());
-        String last = pages.last(name -> name);
         Predicate<LogGroup> filter = filter(context, request);
-        var page =
-                pages.cut(
-                        context.resources(GROUPS)
-                                .list(prefix)
-                                .filter(
-                                        row ->
-                                                (last == null || row.id().compareTo(last) > 0)
-                                                        && filter.test(row.model())),
-                        Resource::id);
+        var rows = GROUPS.list(context.state(), prefix).filter(row -> filter.test(row.model()));
+        var page = PAGING.page(request, rows);
         return DescribeLogGroupsResponse.builder()
-                .logGroups(page.rows().stream().map(row -> view(context.state(), row)).toList())
+                .logGroups(page.map(row -> view(context.state(), row)))
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -144,7 +170,10 @@ public final class LogGroups {
         String part = LogRequests.orEmpty(request.logGroupNamePattern());
         List<String> names =
                 request.logGroupIdentifiers().stream()
-                        .map(id -> LogRequests.groupName(context, id))
+                        .map(
+                                id ->
+                                        Objects.requireNonNullElse(
+                                                GROUP.nameIn(context.scope(), id), id))
                         .toList();
         return group ->
                 group.logGroupName().contains(part)

@@ -1,29 +1,45 @@
 package io.gantry.control.services.logs.api;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Pages;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.Paging;
+import io.gantry.control.aws.api.TagRules;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.logs.core.LogStream;
 import io.gantry.control.services.logs.core.LogTransitions;
 import io.gantry.control.services.logs.core.LogsState;
 import io.gantry.control.services.logs.pattern.FilterPattern;
 import java.io.IOException;
-import java.util.Arrays;
-import java.util.Objects;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.cloudwatchlogs.model.LogGroup;
 
-/** Validates the members that several operations share. */
+/** Declares log groups, and validates the members that several operations share. */
 final class LogRequests {
-    private static final int MAX_PAGE = 50;
+    static final ErrorType INVALID = new ErrorType("InvalidParameterException");
+    static final Paging PAGING = new Paging(50, INVALID);
+    static final TagRules TAGS =
+            new TagRules("logs:TagResource", INVALID)
+                    .tooMany(new ErrorType("TooManyTagsException"));
+    static final ApiResource<LogGroup> GROUP =
+            ApiResource.of(LogsState.GROUPS, "logs:log-group", "log-group:")
+                    .namedBy("logGroupName", "logGroupIdentifier")
+                    .normalizedBy(
+                            name ->
+                                    name.endsWith(":*")
+                                            ? name.substring(0, name.length() - 2)
+                                            : name)
+                    .tags(TAGS);
 
     private LogRequests() {}
-
-    static AwsServiceException invalid(String message) {
-        return AwsErrors.of("InvalidParameterException", message);
-    }
 
     static AwsServiceException unavailable(IOException failure) {
         return AwsErrors.of(
@@ -32,32 +48,24 @@ final class LogRequests {
                 "The object store failed: " + failure.getMessage());
     }
 
-    static void rejectIfSet(@Nullable Object value, String member) {
-        if (value != null) {
-            throw invalid(member + " is not supported by this version of Gantry.");
-        }
-    }
-
     /** The name of the existing group that a request gives by name or by identifier. */
-    static String group(
-            RequestContext context, @Nullable String name, @Nullable String identifier) {
-        if ((name == null) == (identifier == null)) {
-            throw invalid("Specify exactly one of logGroupName and logGroupIdentifier.");
-        }
-        return context.resources(LogsState.GROUPS)
-                .get(groupName(context, Objects.requireNonNullElse(name, identifier)))
-                .id();
+    static String group(RequestContext context, SdkPojo request) {
+        INVALID.unless(
+                RequestMembers.texts(request, "logGroupName", "logGroupIdentifier").size() == 1,
+                "Specify exactly one of logGroupName and logGroupIdentifier.");
+        return GROUP.get(context, request).id();
     }
 
-    /** The name in a group's name or ARN. An ARN of another account or region finds nothing. */
-    static String groupName(RequestContext context, String identifier) {
-        return groupName(context.arn("logs", "log-group:"), identifier);
-    }
-
-    static String groupName(String prefix, String identifier) {
-        return identifier.startsWith(prefix)
-                ? identifier.substring(prefix.length()).replaceFirst(":\\*$", "")
-                : identifier;
+    /**
+     * As in AWS, the ARN ends with the stream, also an empty one, so {@code log-group:NAME:*}
+     * matches.
+     */
+    static List<Permission> onContents(Scope scope, SdkPojo request) {
+        Permission group =
+                GROUP.permission(
+                        scope, RequestMembers.text(request, "logGroupName", "logGroupIdentifier"));
+        String stream = ":log-stream:" + RequestMembers.text(request, "logStreamName");
+        return List.of(new Permission(group.action(), group.resource() + stream, group.context()));
     }
 
     static LogStream stream(View view, String group, String name) {
@@ -69,17 +77,7 @@ final class LogRequests {
     }
 
     static Predicate<String> pattern(@Nullable String pattern) {
-        try {
-            return FilterPattern.parse(orEmpty(pattern));
-        } catch (IllegalArgumentException malformed) {
-            throw invalid(String.valueOf(malformed.getMessage()));
-        }
-    }
-
-    static Pages pages(
-            @Nullable Integer limit, @Nullable String token, @Nullable Object... filters) {
-        return Pages.of(
-                LogRequests::invalid, MAX_PAGE, MAX_PAGE, limit, token, Arrays.asList(filters));
+        return INVALID.parsing("", () -> FilterPattern.parse(orEmpty(pattern)));
     }
 
     static String orEmpty(@Nullable String text) {

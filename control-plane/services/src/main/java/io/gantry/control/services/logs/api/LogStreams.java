@@ -1,7 +1,11 @@
 package io.gantry.control.services.logs.api;
 
-import io.gantry.control.aws.Operations;
+import static io.gantry.control.services.logs.api.LogRequests.GROUP;
+import static io.gantry.control.services.logs.api.LogRequests.INVALID;
+import static io.gantry.control.services.logs.api.LogRequests.PAGING;
+
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.services.logs.core.LogCommands;
 import io.gantry.control.services.logs.core.LogStream;
 import io.gantry.control.services.logs.core.LogsState;
@@ -9,10 +13,9 @@ import io.gantry.control.services.logs.store.EventPosition;
 import java.util.Comparator;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatchlogs.model.CreateLogStreamRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.CreateLogStreamResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteLogStreamRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteLogStreamResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeLogStreamsRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeLogStreamsResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.OrderBy;
@@ -21,38 +24,34 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.OrderBy;
 public final class LogStreams {
     private LogStreams() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(CreateLogStreamRequest.class, LogStreams::create)
-                .writes(DeleteLogStreamRequest.class, LogStreams::delete)
-                .reads(DescribeLogStreamsRequest.class, LogStreams::describe);
+    public static void declare(ServiceApi service) {
+        service.writeVoid(CreateLogStreamRequest.class, LogStreams::create)
+                .permissions(LogRequests::onContents);
+        service.writeVoid(DeleteLogStreamRequest.class, LogStreams::delete)
+                .permissions(LogRequests::onContents);
+        service.read(DescribeLogStreamsRequest.class, LogStreams::describe)
+                .permissions(LogRequests::onContents);
     }
 
-    private static CreateLogStreamResponse create(
-            RequestContext context, CreateLogStreamRequest request) {
+    private static void create(RequestContext context, CreateLogStreamRequest request) {
         context.commit(
                 new LogCommands.CreateStream(request.logGroupName(), request.logStreamName()));
-        return CreateLogStreamResponse.builder().build();
     }
 
-    private static DeleteLogStreamResponse delete(
-            RequestContext context, DeleteLogStreamRequest request) {
+    private static void delete(RequestContext context, DeleteLogStreamRequest request) {
         context.commit(
                 new LogCommands.DeleteStream(request.logGroupName(), request.logStreamName()));
-        return DeleteLogStreamResponse.builder().build();
     }
 
-    private static DescribeLogStreamsResponse describe(
-            RequestContext context, DescribeLogStreamsRequest request) {
-        String group =
-                LogRequests.group(context, request.logGroupName(), request.logGroupIdentifier());
+    private static SdkPojo describe(RequestContext context, DescribeLogStreamsRequest request) {
+        String group = LogRequests.group(context, request);
         String prefix = LogRequests.orEmpty(request.logStreamNamePrefix());
         if (request.orderBy() == OrderBy.UNKNOWN_TO_SDK_VERSION) {
-            throw LogRequests.invalid("orderBy must be LogStreamName or LastEventTime.");
+            throw INVALID.apply("orderBy must be LogStreamName or LastEventTime.");
         }
         boolean byTime = request.orderBy() == OrderBy.LAST_EVENT_TIME;
         if (byTime && !prefix.isEmpty()) {
-            throw LogRequests.invalid("Cannot order by LastEventTime with a logStreamNamePrefix.");
+            throw INVALID.apply("Cannot order by LastEventTime with a logStreamNamePrefix.");
         }
         boolean descending = Boolean.TRUE.equals(request.descending());
         Comparator<EventPosition> order =
@@ -60,9 +59,7 @@ public final class LogStreams {
         Function<LogStream, EventPosition> key =
                 stream ->
                         new EventPosition(byTime ? stream.lastEventMillis() : 0, stream.name(), 0);
-        var pages =
-                LogRequests.pages(
-                        request.limit(), request.nextToken(), group, prefix, byTime, descending);
+        var pages = PAGING.of(request);
         EventPosition last = pages.last(EventPosition::parse);
         Stream<LogStream> rest =
                 LogsState.streams(context.state(), group, prefix)
@@ -85,12 +82,9 @@ public final class LogStreams {
                 software.amazon.awssdk.services.cloudwatchlogs.model.LogStream.builder()
                         .logStreamName(stream.name())
                         .arn(
-                                context.arn(
-                                        "logs",
-                                        "log-group:"
-                                                + stream.group()
-                                                + ":log-stream:"
-                                                + stream.name()))
+                                GROUP.arn(
+                                        context.region(),
+                                        stream.group() + ":log-stream:" + stream.name()))
                         .creationTime(stream.createdAtMillis());
         if (stream.nextSequence() > 0) {
             view.firstEventTimestamp(stream.firstEventMillis())

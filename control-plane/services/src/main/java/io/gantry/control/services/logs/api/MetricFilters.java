@@ -1,10 +1,12 @@
 package io.gantry.control.services.logs.api;
 
+import static io.gantry.control.services.logs.api.LogRequests.INVALID;
+import static io.gantry.control.services.logs.api.LogRequests.PAGING;
 import static io.gantry.control.services.logs.core.LogsState.METRIC_FILTERS;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.logs.core.LogsState;
 import io.gantry.control.services.logs.store.LogEvent;
@@ -12,14 +14,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteMetricFilterRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteMetricFilterResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeMetricFiltersRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeMetricFiltersResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.MetricFilter;
 import software.amazon.awssdk.services.cloudwatchlogs.model.MetricTransformation;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutMetricFilterRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.PutMetricFilterResponse;
 
 /** Serves metric filters, and applies them to new events. */
 public final class MetricFilters {
@@ -29,15 +30,17 @@ public final class MetricFilters {
 
     private MetricFilters() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(PutMetricFilterRequest.class, MetricFilters::put)
-                .writes(DeleteMetricFilterRequest.class, MetricFilters::delete)
-                .reads(DescribeMetricFiltersRequest.class, MetricFilters::describe);
+    public static void declare(ServiceApi service) {
+        service.writeVoid(PutMetricFilterRequest.class, MetricFilters::put)
+                .permissions(LogRequests::onContents)
+                .withoutEffect("applyOnTransformedLogs", "fieldSelectionCriteria");
+        service.writeVoid(DeleteMetricFilterRequest.class, MetricFilters::delete)
+                .permissions(LogRequests::onContents);
+        service.read(DescribeMetricFiltersRequest.class, MetricFilters::describe)
+                .permissions(LogRequests::onContents);
     }
 
-    private static PutMetricFilterResponse put(
-            RequestContext context, PutMetricFilterRequest request) {
+    private static void put(RequestContext context, PutMetricFilterRequest request) {
         validate(request);
         String id = request.logGroupName() + ':' + request.filterName();
         var filter =
@@ -54,7 +57,7 @@ public final class MetricFilters {
         try {
             var _ = new FilterMetric(filter, context.region());
         } catch (IllegalArgumentException invalid) {
-            throw LogRequests.invalid("Invalid metric transformation: " + invalid.getMessage());
+            throw INVALID.apply("Invalid metric transformation: " + invalid.getMessage());
         }
         var filters = context.resources(METRIC_FILTERS);
         if (filters.find(id) == null
@@ -74,7 +77,6 @@ public final class MetricFilters {
                                                     LogsState.GROUPS.reference(
                                                             request.logGroupName())));
                 });
-        return PutMetricFilterResponse.builder().build();
     }
 
     /** Records the samples that a group's filters derive from events. */
@@ -90,7 +92,7 @@ public final class MetricFilters {
     private static void validate(PutMetricFilterRequest request) {
         var _ = LogRequests.pattern(request.filterPattern());
         if (request.metricTransformations().getFirst().metricNamespace().startsWith("AWS/")) {
-            throw LogRequests.invalid("Namespaces that begin with AWS/ are reserved.");
+            throw INVALID.apply("Namespaces that begin with AWS/ are reserved.");
         }
         Map<String, String> dimensions = request.metricTransformations().getFirst().dimensions();
         List<String> system = request.emitSystemFieldDimensions();
@@ -98,60 +100,43 @@ public final class MetricFilters {
                 || Stream.of(dimensions.keySet(), dimensions.values(), system)
                         .flatMap(Collection::stream)
                         .anyMatch(text -> text == null || text.length() > MAX_DIMENSION_LENGTH)) {
-            throw LogRequests.invalid("A metric can have 3 dimensions of at most 255 characters.");
+            throw INVALID.apply("A metric can have 3 dimensions of at most 255 characters.");
         }
     }
 
-    private static DeleteMetricFilterResponse delete(
-            RequestContext context, DeleteMetricFilterRequest request) {
+    private static void delete(RequestContext context, DeleteMetricFilterRequest request) {
         context.resources(METRIC_FILTERS)
                 .delete(request.logGroupName() + ':' + request.filterName());
-        return DeleteMetricFilterResponse.builder().build();
     }
 
-    private static DescribeMetricFiltersResponse describe(
-            RequestContext context, DescribeMetricFiltersRequest request) {
+    private static SdkPojo describe(RequestContext context, DescribeMetricFiltersRequest request) {
         String prefix =
                 request.logGroupName() == null
                         ? ""
-                        : LogRequests.group(context, request.logGroupName(), null)
+                        : LogRequests.group(context, request)
                                 + ':'
                                 + LogRequests.orEmpty(request.filterNamePrefix());
-        var pages =
-                LogRequests.pages(
-                        request.limit(),
-                        request.nextToken(),
-                        prefix,
-                        request.metricName(),
-                        request.metricNamespace());
-        String last = pages.last(id -> id);
         var page =
-                pages.cut(
-                        context.resources(METRIC_FILTERS)
-                                .list(prefix)
-                                .filter(row -> last == null || row.id().compareTo(last) > 0)
-                                .filter(
-                                        row ->
-                                                row.model().metricTransformations().stream()
-                                                        .anyMatch(
-                                                                metric ->
-                                                                        matches(request, metric))),
-                        Resource::id);
+                PAGING.page(
+                        request,
+                        METRIC_FILTERS
+                                .list(context.state(), prefix)
+                                .filter(row -> matches(request, row.model())));
         return DescribeMetricFiltersResponse.builder()
                 .metricFilters(
-                        page.rows().stream()
-                                .map(
-                                        row ->
-                                                row.model().toBuilder()
-                                                        .creationTime(row.createdAtMillis())
-                                                        .build())
-                                .toList())
+                        page.map(
+                                row ->
+                                        row.model()
+                                                .copy(
+                                                        it ->
+                                                                it.creationTime(
+                                                                        row.createdAtMillis()))))
                 .nextToken(page.nextToken())
                 .build();
     }
 
-    private static boolean matches(
-            DescribeMetricFiltersRequest request, MetricTransformation metric) {
+    private static boolean matches(DescribeMetricFiltersRequest request, MetricFilter filter) {
+        MetricTransformation metric = filter.metricTransformations().getFirst();
         return (request.metricName() == null || request.metricName().equals(metric.metricName()))
                 && (request.metricNamespace() == null
                         || request.metricNamespace().equals(metric.metricNamespace()));

@@ -1,13 +1,15 @@
 package io.gantry.control.services.logs.api;
 
+import static io.gantry.control.services.logs.api.LogRequests.INVALID;
+import static io.gantry.control.services.logs.api.LogRequests.PAGING;
 import static io.gantry.control.services.logs.core.LogsState.POLICIES;
 
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteResourcePolicyRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteResourcePolicyResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeResourcePoliciesRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeResourcePoliciesResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PolicyScope;
@@ -23,19 +25,18 @@ public final class ResourcePolicies {
 
     private ResourcePolicies() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(PutResourcePolicyRequest.class, ResourcePolicies::put)
-                .writes(DeleteResourcePolicyRequest.class, ResourcePolicies::delete)
-                .reads(DescribeResourcePoliciesRequest.class, ResourcePolicies::describe);
+    public static void declare(ServiceApi service) {
+        service.write(PutResourcePolicyRequest.class, ResourcePolicies::put)
+                .rejects("resourceArn", "expectedRevisionId");
+        service.writeVoid(DeleteResourcePolicyRequest.class, ResourcePolicies::delete)
+                .rejects("resourceArn", "expectedRevisionId");
+        service.read(DescribeResourcePoliciesRequest.class, ResourcePolicies::describe);
     }
 
-    private static PutResourcePolicyResponse put(
-            RequestContext context, PutResourcePolicyRequest request) {
-        String name = name(request.policyName(), request.resourceArn());
-        LogRequests.rejectIfSet(request.expectedRevisionId(), "expectedRevisionId");
+    private static SdkPojo put(RequestContext context, PutResourcePolicyRequest request) {
+        String name = name(request.policyName());
         if (!isJsonObject(LogRequests.orEmpty(request.policyDocument()))) {
-            throw LogRequests.invalid("policyDocument must be a JSON object.");
+            throw INVALID.apply("policyDocument must be a JSON object.");
         }
         var policy =
                 ResourcePolicy.builder()
@@ -62,38 +63,22 @@ public final class ResourcePolicies {
         }
     }
 
-    private static DeleteResourcePolicyResponse delete(
-            RequestContext context, DeleteResourcePolicyRequest request) {
-        LogRequests.rejectIfSet(request.expectedRevisionId(), "expectedRevisionId");
-        context.resources(POLICIES).delete(name(request.policyName(), request.resourceArn()));
-        return DeleteResourcePolicyResponse.builder().build();
+    private static void delete(RequestContext context, DeleteResourcePolicyRequest request) {
+        context.resources(POLICIES).delete(name(request.policyName()));
     }
 
-    private static String name(@Nullable String name, @Nullable String resourceArn) {
-        LogRequests.rejectIfSet(resourceArn, "resourceArn");
+    private static String name(@Nullable String name) {
         if (name == null || name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
-            throw LogRequests.invalid(
-                    "policyName must have 1 to " + MAX_NAME_LENGTH + " characters.");
+            throw INVALID.apply("policyName must have 1 to " + MAX_NAME_LENGTH + " characters.");
         }
         return name;
     }
 
-    private static DescribeResourcePoliciesResponse describe(
+    private static SdkPojo describe(
             RequestContext context, DescribeResourcePoliciesRequest request) {
         boolean ofAccount =
                 request.resourceArn() == null && request.policyScope() != PolicyScope.RESOURCE;
-        var pages = LogRequests.pages(request.limit(), request.nextToken());
-        String last = pages.last(name -> name);
-        var page =
-                pages.cut(
-                        context.resources(POLICIES)
-                                .list("")
-                                .filter(
-                                        row ->
-                                                ofAccount
-                                                        && (last == null
-                                                                || row.id().compareTo(last) > 0)),
-                        Resource::id);
+        var page = PAGING.page(request, POLICIES.list(context.state(), "").filter(_ -> ofAccount));
         return DescribeResourcePoliciesResponse.builder()
                 .resourcePolicies(page.rows().stream().map(Resource::model).toList())
                 .nextToken(page.nextToken())
