@@ -139,4 +139,24 @@ final class IamPermissionsTest {
                 .map(IamPermissionsTest::text)
                 .containsExactly("iam:UpdateUser user/a/ann", "iam:UpdateUser user/b/ann");
     }
+
+    @Test
+    void aPathCannotPassForAnotherArn() {
+        iam.createUser(r -> r.userName("ann").path("/" + PREFIX + "user/"));
+        assertThat(needs(UpdateUserRequest.builder().userName("ann").build()))
+                .map(Permission::resource)
+                .containsExactly(PREFIX + "user/" + PREFIX + "user/ann");
+        IamFixture.fails(
+                400,
+                "ValidationError",
+                () -> iam.createUser(r -> r.userName("bo").path(PREFIX + "user/a/")));
+    }
+
+    @Test
+    void anAwsManagedPolicyCannotBeTagged() {
+        IamFixture.fails(
+                403,
+                "AccessDenied",
+                () -> iam.tagPolicy(r -> r.policyArn(BOUNDARY).tags(tag("team", "a"))));
+    }
 }

@@ -1,5 +1,12 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.GROUP;
+import static io.gantry.control.services.iam.api.IamResources.PAGING;
+import static io.gantry.control.services.iam.api.IamResources.USER;
+import static io.gantry.control.services.iam.api.IamResources.moved;
+import static io.gantry.control.services.iam.api.IamResources.named;
+import static io.gantry.control.services.iam.api.PolicyHolders.GROUPS;
+
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.iam.core.HeldPolicies;
 import io.gantry.control.services.iam.core.IamGroup;
@@ -11,22 +18,24 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.iam.model.AddUserToGroupRequest;
-import software.amazon.awssdk.services.iam.model.AddUserToGroupResponse;
+import software.amazon.awssdk.services.iam.model.AttachGroupPolicyRequest;
 import software.amazon.awssdk.services.iam.model.CreateGroupRequest;
 import software.amazon.awssdk.services.iam.model.CreateGroupResponse;
+import software.amazon.awssdk.services.iam.model.DeleteGroupPolicyRequest;
 import software.amazon.awssdk.services.iam.model.DeleteGroupRequest;
-import software.amazon.awssdk.services.iam.model.DeleteGroupResponse;
+import software.amazon.awssdk.services.iam.model.DetachGroupPolicyRequest;
+import software.amazon.awssdk.services.iam.model.GetGroupPolicyRequest;
 import software.amazon.awssdk.services.iam.model.GetGroupRequest;
 import software.amazon.awssdk.services.iam.model.GetGroupResponse;
 import software.amazon.awssdk.services.iam.model.Group;
+import software.amazon.awssdk.services.iam.model.ListAttachedGroupPoliciesRequest;
+import software.amazon.awssdk.services.iam.model.ListGroupPoliciesRequest;
 import software.amazon.awssdk.services.iam.model.ListGroupsForUserRequest;
-import software.amazon.awssdk.services.iam.model.ListGroupsForUserResponse;
 import software.amazon.awssdk.services.iam.model.ListGroupsRequest;
-import software.amazon.awssdk.services.iam.model.ListGroupsResponse;
+import software.amazon.awssdk.services.iam.model.PutGroupPolicyRequest;
 import software.amazon.awssdk.services.iam.model.RemoveUserFromGroupRequest;
-import software.amazon.awssdk.services.iam.model.RemoveUserFromGroupResponse;
 import software.amazon.awssdk.services.iam.model.UpdateGroupRequest;
-import software.amazon.awssdk.services.iam.model.UpdateGroupResponse;
+import software.amazon.awssdk.services.iam.model.User;
 
 /** Serves groups and their members. */
 final class Groups {
@@ -34,34 +43,32 @@ final class Groups {
 
     private Groups() {}
 
-    static void serve(IamOperations operations) {
-        operations
-                .writes(CreateGroupRequest.class, Groups::create)
-                .reads(GetGroupRequest.class, Groups::get)
-                .reads(
-                        ListGroupsRequest.class,
-                        (iam, request) -> {
-                            var page =
-                                    iam.page(
-                                            iam.under(IamState.GROUPS, request.pathPrefix()),
-                                            Resource::id,
-                                            row -> describe(iam, row));
-                            return iam.paged(
-                                    ListGroupsResponse.builder().groups(page.rows()), page);
-                        })
-                .reads(ListGroupsForUserRequest.class, Groups::listForUser)
-                .writes(UpdateGroupRequest.class, Groups::update)
-                .writes(AddUserToGroupRequest.class, Groups::addUser)
-                .writes(RemoveUserFromGroupRequest.class, Groups::removeUser)
-                .writes(
-                        DeleteGroupRequest.class,
-                        (iam, request) -> {
-                            PolicyHolders.GROUPS.delete(iam, request.groupName());
-                            return DeleteGroupResponse.builder().build();
-                        });
+    static void declare(IamOperations api) {
+        api.write(CreateGroupRequest.class, Groups::create).creates(GROUP, named("GroupName"));
+        api.read(ListGroupsRequest.class, Groups::list);
+        api.writeVoid(DeleteGroupRequest.class, GROUPS::delete).on(GROUP);
+        api.writeVoid(PutGroupPolicyRequest.class, GROUPS::putInline).on(GROUP);
+        api.writeVoid(DeleteGroupPolicyRequest.class, GROUPS::deleteInline).on(GROUP);
+        api.read(GetGroupPolicyRequest.class, GROUPS::getInline).on(GROUP);
+        api.read(ListGroupPoliciesRequest.class, GROUPS::listInline).on(GROUP);
+        api.writeVoid(AttachGroupPolicyRequest.class, GROUPS::attach).on(GROUP);
+        api.writeVoid(DetachGroupPolicyRequest.class, GROUPS::detach).on(GROUP);
+        api.read(ListAttachedGroupPoliciesRequest.class, GROUPS::listAttached).on(GROUP);
+        api.writeVoid(UpdateGroupRequest.class, Groups::update)
+                .on(GROUP)
+                .permissions(moved(GROUP, "GroupName"))
+                .restricts("NewGroupName", "the current name");
+        api.read(GetGroupRequest.class, Groups::get).on(GROUP);
+        api.read(ListGroupsForUserRequest.class, Groups::listForUser).on(USER);
+        api.writeVoid(AddUserToGroupRequest.class, Groups::addUser).on(GROUP);
+        api.writeVoid(RemoveUserFromGroupRequest.class, Groups::removeUser).on(GROUP);
     }
 
-    private static CreateGroupResponse create(IamCall iam, CreateGroupRequest request) {
+    private static SdkPojo list(IamCall iam, ListGroupsRequest request) {
+        return iam.list(iam.under(IamState.GROUPS, request.pathPrefix()), Groups::describe);
+    }
+
+    private static SdkPojo create(IamCall iam, CreateGroupRequest request) {
         var group =
                 new IamGroup(request.groupName(), iam.path(), iam.newId("AGPA"), HeldPolicies.NONE);
         return CreateGroupResponse.builder()
@@ -70,42 +77,37 @@ final class Groups {
     }
 
     private static SdkPojo get(IamCall iam, GetGroupRequest request) {
-        Resource<IamGroup> group = iam.get(IamState.GROUPS, request.groupName());
+        Resource<IamGroup> group = iam.get(GROUP);
         var members =
                 iam.under(IamState.USERS, null)
                         .filter(user -> user.model().groups().contains(group.id()));
-        var page = iam.page(members, Resource::id, user -> Users.summary(iam, user));
-        return iam.paged(
-                GetGroupResponse.builder().group(describe(iam, group)).users(page.rows()), page);
+        var page = PAGING.page(request, members);
+        List<User> users = page.map(user -> Users.summary(iam, user));
+        return iam.paged(GetGroupResponse.builder().group(describe(iam, group)).users(users), page);
     }
 
     private static SdkPojo listForUser(IamCall iam, ListGroupsForUserRequest request) {
-        List<String> ids = iam.get(IamState.USERS, request.userName()).model().groups();
-        var page =
-                iam.page(
-                        iam.under(IamState.GROUPS, null).filter(row -> ids.contains(row.id())),
-                        Resource::id,
-                        row -> describe(iam, row));
-        return iam.paged(ListGroupsForUserResponse.builder().groups(page.rows()), page);
+        List<String> ids = iam.get(USER).model().groups();
+        return iam.list(
+                iam.under(IamState.GROUPS, null).filter(row -> ids.contains(row.id())),
+                Resource::id,
+                row -> describe(iam, row));
     }
 
-    private static UpdateGroupResponse update(IamCall iam, UpdateGroupRequest request) {
+    private static void update(IamCall iam, UpdateGroupRequest request) {
         iam.update(
-                IamState.GROUPS,
-                request.groupName(),
+                GROUP,
                 group -> {
                     IamErrors.requireSameName(group, request.newGroupName());
                     String path = Objects.requireNonNullElse(request.newPath(), group.path());
                     return new IamGroup(group.name(), path, group.uniqueId(), group.policies());
                 });
-        return UpdateGroupResponse.builder().build();
     }
 
-    private static AddUserToGroupResponse addUser(IamCall iam, AddUserToGroupRequest request) {
-        String group = iam.get(IamState.GROUPS, request.groupName()).id();
+    private static void addUser(IamCall iam, AddUserToGroupRequest request) {
+        String group = iam.get(GROUP).id();
         iam.update(
-                IamState.USERS,
-                request.userName(),
+                USER,
                 user -> {
                     IamUser changed =
                             user.withGroups(
@@ -115,19 +117,15 @@ final class Groups {
                             "GroupsPerUser", changed.groups().size(), MAX_GROUPS_PER_USER);
                     return changed;
                 });
-        return AddUserToGroupResponse.builder().build();
     }
 
-    private static RemoveUserFromGroupResponse removeUser(
-            IamCall iam, RemoveUserFromGroupRequest request) {
-        String group = iam.get(IamState.GROUPS, request.groupName()).id();
+    private static void removeUser(IamCall iam, RemoveUserFromGroupRequest request) {
+        String group = iam.get(GROUP).id();
         iam.update(
-                IamState.USERS,
-                request.userName(),
+                USER,
                 user ->
                         user.withGroups(
                                 user.groups().stream().filter(id -> !id.equals(group)).toList()));
-        return RemoveUserFromGroupResponse.builder().build();
     }
 
     private static Group describe(IamCall iam, Resource<IamGroup> row) {

@@ -1,30 +1,35 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.PAGING;
+
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.Pages.Page;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.SdkModels;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.iam.core.AwsManagedPolicies;
 import io.gantry.control.services.iam.core.Entity;
 import io.gantry.control.services.iam.core.IamInstanceProfile;
 import io.gantry.control.services.iam.core.IamState;
-import io.gantry.control.services.iam.core.ManagedPolicy;
 import io.gantry.control.services.iam.core.PolicyHolder;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.core.traits.ListTrait;
 import software.amazon.awssdk.services.iam.model.IamResponse;
 
 /** Reads, writes and pages the entities of the caller's account for one request. */
@@ -32,8 +37,6 @@ record IamCall(RequestContext context, SdkPojo request) {
     private static final String ID_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private static final int ID_CHARACTERS = 17;
     private static final int MAX_ATTEMPTS = 50;
-    private static final int DEFAULT_PAGE_SIZE = 100;
-    private static final int MAX_PAGE_SIZE = 1_000;
 
     String account() {
         return context.region().account();
@@ -56,56 +59,29 @@ record IamCall(RequestContext context, SdkPojo request) {
         return id.toString();
     }
 
-    <M extends Entity> Resource<M> get(ResourceType<M> type, String name) {
-        Resource<M> row = type.find(state(), IamState.idOf(name));
-        if (row == null) {
-            throw AwsErrors.of(type.notFound(name));
-        }
-        return row;
+    /** The resource of a type that the request names. */
+    <M> Resource<M> get(ApiResource<M> resource) {
+        return resource.get(context, request);
     }
 
-    /** An AWS managed policy or one of the account. */
-    Resource<ManagedPolicy> policy(String arn) {
-        if (!arn.startsWith("arn:") || !arn.contains(":policy/")) {
-            throw IamErrors.invalid("ARN %s is not valid.".formatted(arn));
-        }
-        Resource<ManagedPolicy> row = IamState.findPolicy(state(), account(), arn);
-        if (row == null) {
-            throw IamErrors.noSuchEntity(
-                    "Policy %s does not exist or is not attachable.".formatted(arn));
-        }
-        return row;
+    String text(String member) {
+        return RequestMembers.text(request, member);
     }
 
-    /** A policy that the account may change. */
-    Resource<ManagedPolicy> ownPolicy(String arn) {
-        if (arn.startsWith(AwsManagedPolicies.ARN_PREFIX)) {
-            throw AwsErrors.of(
-                    403, "AccessDenied", "Cannot change a policy outside your own account: " + arn);
-        }
-        return policy(arn);
+    @Nullable String optional(String member) {
+        return (String) RequestMembers.valueOf(request, member);
     }
 
     /** Stores a new entity with the request's tags. */
     <M extends Entity> Resource<M> create(ResourceType<M> type, M entity) {
         Resource<M> row = withReferences(Resource.of(IamState.idOf(entity.name()), entity));
-        return context.resources(type).create(IamTags.plusRequested(this, row));
+        return context.resources(type).create(row.withTags(RequestMembers.tags(request)));
     }
 
     /** Changes the model of an entity; {@code change} runs again after a conflict. */
-    <M extends Entity> Resource<M> update(
-            ResourceType<M> type, String name, UnaryOperator<M> change) {
-        return put(
-                type,
-                () -> {
-                    Resource<M> row = get(type, name);
-                    return row.withModel(change.apply(row.model()));
-                });
-    }
-
-    /** As {@link io.gantry.control.aws.Resources#put}. */
-    <M> Resource<M> put(ResourceType<M> type, Supplier<Resource<M>> next) {
-        return context.resources(type).put(() -> withReferences(next.get()));
+    <M> Resource<M> update(ApiResource<M> resource, UnaryOperator<M> change) {
+        return resource.update(
+                context, request, row -> withReferences(row.withModel(change.apply(row.model()))));
     }
 
     private static <M> Resource<M> withReferences(Resource<M> row) {
@@ -156,38 +132,42 @@ record IamCall(RequestContext context, SdkPojo request) {
                 .filter(row -> pathPrefix == null || row.model().path().startsWith(pathPrefix));
     }
 
-    /** The request's {@code Marker} and {@code MaxItems}. */
-    Pages pages() {
-        return Pages.of(
-                _ -> IamErrors.invalid("Invalid Marker."),
-                DEFAULT_PAGE_SIZE,
-                MAX_PAGE_SIZE,
-                (Integer) Members.get(request, "MaxItems"),
-                Members.text(request, "Marker"),
-                List.of(request.getClass().getSimpleName()));
+    /** The response whose only list holds the requested page, in the order of the unique keys. */
+    <T> SdkPojo list(Stream<T> rows, Function<T, String> key, Function<T, ?> describe) {
+        return list(PAGING.page(request, rows, key), describe);
     }
 
-    /** The requested page of rows, in the order of their unique keys. */
-    <T, R> Page<R> page(Stream<T> rows, Function<T, String> key, Function<T, R> describe) {
-        Pages pages = pages();
-        String last = pages.last(text -> text);
-        Page<T> page =
-                pages.cut(
-                        rows.filter(row -> last == null || key.apply(row).compareTo(last) > 0)
-                                .sorted(Comparator.comparing(key)),
-                        key);
-        return new Page<>(page.rows().stream().map(describe).toList(), page.nextToken());
+    /** The same for entities in the order of their ids. */
+    <M> SdkPojo list(Stream<Resource<M>> rows, BiFunction<IamCall, Resource<M>, ?> describe) {
+        return list(PAGING.page(request, rows), row -> describe.apply(this, row));
+    }
+
+    /** The same for a page. */
+    <T> SdkPojo list(Page<T> page, Function<T, ?> describe) {
+        var response =
+                (SdkPojo)
+                        ((IamResponse) SdkModels.response(request.getClass(), Map.of()))
+                                .toBuilder();
+        response.sdkFields().stream()
+                .filter(field -> field.containsTrait(ListTrait.class))
+                .forEach(field -> field.set(response, page.map(describe)));
+        return paged(response, page);
     }
 
     /** Builds a response with the {@code IsTruncated} and {@code Marker} of a page. */
-    <B extends IamResponse.Builder & SdkPojo> SdkPojo paged(B response, Page<?> page) {
-        Members.set(response, "IsTruncated", page.nextToken() != null);
-        Members.set(response, "Marker", page.nextToken());
-        return response.build();
+    SdkPojo paged(SdkPojo builder, Page<?> page) {
+        for (SdkField<?> field : builder.sdkFields()) {
+            switch (field.memberName()) {
+                case "IsTruncated" -> field.set(builder, page.nextToken() != null);
+                case "Marker" -> field.set(builder, page.nextToken());
+                default -> {}
+            }
+        }
+        return ((IamResponse.Builder) builder).build();
     }
 
     /** The request's {@code Path}, or the default. */
     String path() {
-        return Objects.requireNonNullElse(Members.text(request, "Path"), "/");
+        return Objects.requireNonNullElse(optional("Path"), "/");
     }
 }

@@ -1,5 +1,7 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.INVALID;
+
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.services.iam.core.Entity;
 import io.gantry.control.services.iam.core.IamRole;
@@ -9,10 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Creates the errors of IAM. */
 final class IamErrors {
     private IamErrors() {}
-
-    static RuntimeException invalid(String message) {
-        return AwsErrors.of("InvalidInput", message);
-    }
 
     static RuntimeException validation(String message) {
         return AwsErrors.of("ValidationError", message);
@@ -46,7 +44,7 @@ final class IamErrors {
 
     static void requireSameName(Entity entity, @Nullable String newName) {
         if (newName != null && !newName.equals(entity.name())) {
-            throw invalid(
+            throw INVALID.apply(
                     "Gantry cannot rename a %s. Create a new one instead."
                             .formatted(entity.type()));
         }

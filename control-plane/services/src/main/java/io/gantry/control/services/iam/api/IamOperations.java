@@ -1,12 +1,21 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.INVALID;
+
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.SdkModels;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.api.TagHandlers;
 import io.gantry.control.services.iam.core.IamState;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
@@ -24,49 +33,78 @@ public final class IamOperations {
                     IamState.LIMIT_EXCEEDED,
                     409);
 
-    private final Operations operations;
+    private final ServiceApi service;
 
-    private IamOperations(Operations operations) {
-        this.operations = operations;
+    private IamOperations(ServiceApi service) {
+        this.service = service;
     }
 
-    public static Api api(NodeContext node) {
+    public static ServiceApi declare(NodeContext node) {
         Api api = Api.query("iam", "2010-05-08", "https://iam.amazonaws.com/doc/2010-05-08/");
-        var operations = new IamOperations(Operations.global(node, api));
-        Users.serve(operations);
-        UserCredentials.serve(operations);
-        Groups.serve(operations);
-        Roles.serve(operations);
-        ServiceLinkedRoles.serve(operations);
-        InlinePolicies.serve(operations);
-        Attachments.serve(operations);
-        Policies.serve(operations);
-        PolicyVersions.serve(operations);
-        InstanceProfiles.serve(operations);
-        OidcProviders.serve(operations);
-        IamTags.serve(operations);
-        Simulation.serve(operations);
-        return api;
+        var operations = new IamOperations(ServiceApi.global(node, api).rejectsWith(INVALID));
+        Users.declare(operations);
+        UserCredentials.declare(operations);
+        Groups.declare(operations);
+        Roles.declare(operations);
+        ServiceLinkedRoles.declare(operations);
+        Policies.declare(operations);
+        PolicyVersions.declare(operations);
+        InstanceProfiles.declare(operations);
+        OidcProviders.declare(operations);
+        Simulation.declare(operations);
+        return operations.service;
     }
 
-    <Q extends SdkPojo> IamOperations reads(
+    <Q extends SdkPojo> Operation<Q> read(
             Class<Q> type, BiFunction<IamCall, Q, ? extends SdkPojo> handler) {
-        operations.reads(type, (context, request) -> run(context, request, handler));
-        return this;
+        return common(service.read(type, (context, request) -> run(context, request, handler)));
     }
 
-    <Q extends SdkPojo> IamOperations writes(
+    <Q extends SdkPojo> Operation<Q> write(
             Class<Q> type, BiFunction<IamCall, Q, ? extends SdkPojo> handler) {
-        operations.writes(
+        return common(
+                service.write(
+                        type,
+                        (context, request) -> {
+                            INVALID.unless(
+                                    context.state().level() >= 2,
+                                    "IAM is available once all nodes have been upgraded.");
+                            return run(context, request, handler);
+                        }));
+    }
+
+    <Q extends SdkPojo> Operation<Q> writeVoid(Class<Q> type, BiConsumer<IamCall, Q> handler) {
+        return write(
                 type,
-                (context, request) -> {
-                    if (context.state().level() < 2) {
-                        throw IamErrors.invalid(
-                                "IAM is available once all nodes have been upgraded.");
-                    }
-                    return run(context, request, handler);
+                (iam, request) -> {
+                    handler.accept(iam, request);
+                    return SdkModels.response(type, Map.of());
                 });
-        return this;
+    }
+
+    /** Declares the operations on a resource's tags, and returns the two writes. */
+    List<Operation<?>> tags(
+            Class<? extends SdkPojo> tag,
+            Class<? extends SdkPojo> untag,
+            Class<? extends SdkPojo> list,
+            ApiResource<?> resource) {
+        var tags = new TagHandlers(List.of(resource));
+        service.taggedWith(tag, untag, resource);
+        tags.on(read(list, (iam, request) -> tags.list(iam.context(), request)));
+        return List.of(
+                tags.on(writeVoid(tag, (iam, request) -> tags.tag(iam.context(), request))),
+                tags.on(writeVoid(untag, (iam, request) -> tags.untag(iam.context(), request))));
+    }
+
+    /** Adds IAM's condition keys. Its actions have {@code ID} where the SDK has {@code Id}. */
+    private static <Q extends SdkPojo> Operation<Q> common(Operation<Q> operation) {
+        return operation
+                .action(operation.action().replaceAll("Id(?=[A-Z])", "ID"))
+                .condition(
+                        IamResources.BOUNDARY_KEY,
+                        request -> RequestMembers.valueOf(request, "PermissionsBoundary"))
+                .condition(
+                        "iam:PolicyARN", request -> RequestMembers.valueOf(request, "PolicyArn"));
     }
 
     private static <Q extends SdkPojo> SdkPojo run(

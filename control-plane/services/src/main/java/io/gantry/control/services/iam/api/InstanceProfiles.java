@@ -1,5 +1,12 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.PROFILE;
+import static io.gantry.control.services.iam.api.IamResources.ROLE;
+import static io.gantry.control.services.iam.api.IamResources.named;
+
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.services.iam.core.IamInstanceProfile;
@@ -9,20 +16,18 @@ import java.time.Instant;
 import java.util.List;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.iam.model.AddRoleToInstanceProfileRequest;
-import software.amazon.awssdk.services.iam.model.AddRoleToInstanceProfileResponse;
 import software.amazon.awssdk.services.iam.model.CreateInstanceProfileRequest;
 import software.amazon.awssdk.services.iam.model.CreateInstanceProfileResponse;
 import software.amazon.awssdk.services.iam.model.DeleteInstanceProfileRequest;
-import software.amazon.awssdk.services.iam.model.DeleteInstanceProfileResponse;
 import software.amazon.awssdk.services.iam.model.GetInstanceProfileRequest;
 import software.amazon.awssdk.services.iam.model.GetInstanceProfileResponse;
 import software.amazon.awssdk.services.iam.model.InstanceProfile;
+import software.amazon.awssdk.services.iam.model.ListInstanceProfileTagsRequest;
 import software.amazon.awssdk.services.iam.model.ListInstanceProfilesForRoleRequest;
-import software.amazon.awssdk.services.iam.model.ListInstanceProfilesForRoleResponse;
 import software.amazon.awssdk.services.iam.model.ListInstanceProfilesRequest;
-import software.amazon.awssdk.services.iam.model.ListInstanceProfilesResponse;
 import software.amazon.awssdk.services.iam.model.RemoveRoleFromInstanceProfileRequest;
-import software.amazon.awssdk.services.iam.model.RemoveRoleFromInstanceProfileResponse;
+import software.amazon.awssdk.services.iam.model.TagInstanceProfileRequest;
+import software.amazon.awssdk.services.iam.model.UntagInstanceProfileRequest;
 
 /** Serves instance profiles. */
 final class InstanceProfiles {
@@ -30,41 +35,43 @@ final class InstanceProfiles {
 
     private InstanceProfiles() {}
 
-    static void serve(IamOperations operations) {
-        operations
-                .writes(CreateInstanceProfileRequest.class, InstanceProfiles::create)
-                .reads(
-                        GetInstanceProfileRequest.class,
-                        (iam, request) ->
-                                GetInstanceProfileResponse.builder()
-                                        .instanceProfile(
-                                                describe(
-                                                        iam,
-                                                        iam.get(
-                                                                TYPE,
-                                                                request.instanceProfileName())))
-                                        .build())
-                .reads(
-                        ListInstanceProfilesRequest.class,
-                        (iam, request) -> {
-                            var page =
-                                    iam.page(
-                                            iam.under(TYPE, request.pathPrefix()),
-                                            Resource::id,
-                                            row -> summary(iam, row));
-                            return iam.paged(
-                                    ListInstanceProfilesResponse.builder()
-                                            .instanceProfiles(page.rows()),
-                                    page);
-                        })
-                .reads(ListInstanceProfilesForRoleRequest.class, InstanceProfiles::listForRole)
-                .writes(AddRoleToInstanceProfileRequest.class, InstanceProfiles::addRole)
-                .writes(RemoveRoleFromInstanceProfileRequest.class, InstanceProfiles::removeRole)
-                .writes(DeleteInstanceProfileRequest.class, InstanceProfiles::delete);
+    static void declare(IamOperations api) {
+        api.write(CreateInstanceProfileRequest.class, InstanceProfiles::create)
+                .creates(PROFILE, named("InstanceProfileName"));
+        api.read(GetInstanceProfileRequest.class, InstanceProfiles::get).on(PROFILE);
+        api.read(ListInstanceProfilesRequest.class, InstanceProfiles::list);
+        api.read(ListInstanceProfilesForRoleRequest.class, InstanceProfiles::listForRole).on(ROLE);
+        api.writeVoid(AddRoleToInstanceProfileRequest.class, InstanceProfiles::addRole)
+                .on(PROFILE)
+                .alsoNeeds(InstanceProfiles::passRole);
+        api.writeVoid(RemoveRoleFromInstanceProfileRequest.class, InstanceProfiles::removeRole)
+                .on(PROFILE);
+        api.writeVoid(DeleteInstanceProfileRequest.class, InstanceProfiles::delete).on(PROFILE);
+        api.tags(
+                TagInstanceProfileRequest.class,
+                UntagInstanceProfileRequest.class,
+                ListInstanceProfileTagsRequest.class,
+                PROFILE);
     }
 
-    private static CreateInstanceProfileResponse create(
-            IamCall iam, CreateInstanceProfileRequest request) {
+    private static List<Permission> passRole(Scope scope, SdkPojo request) {
+        return RequestMembers.texts(request, "RoleName").stream()
+                .map(name -> ROLE.permission(scope.withAction("iam:PassRole"), name))
+                .map(pass -> pass.with("iam:PassedToService", "ec2.amazonaws.com"))
+                .toList();
+    }
+
+    private static SdkPojo get(IamCall iam, GetInstanceProfileRequest request) {
+        return GetInstanceProfileResponse.builder()
+                .instanceProfile(describe(iam, iam.get(PROFILE)))
+                .build();
+    }
+
+    private static SdkPojo list(IamCall iam, ListInstanceProfilesRequest request) {
+        return iam.list(iam.under(TYPE, request.pathPrefix()), InstanceProfiles::summary);
+    }
+
+    private static SdkPojo create(IamCall iam, CreateInstanceProfileRequest request) {
         var profile =
                 new IamInstanceProfile(
                         request.instanceProfileName(), iam.path(), iam.newId("AIPA"), null);
@@ -74,23 +81,18 @@ final class InstanceProfiles {
     }
 
     private static SdkPojo listForRole(IamCall iam, ListInstanceProfilesForRoleRequest request) {
-        String role = iam.get(IamState.ROLES, request.roleName()).id();
-        var page =
-                iam.page(
-                        iam.under(TYPE, null).filter(row -> role.equals(row.model().role())),
-                        Resource::id,
-                        row -> summary(iam, row));
-        return iam.paged(
-                ListInstanceProfilesForRoleResponse.builder().instanceProfiles(page.rows()), page);
+        String role = iam.get(ROLE).id();
+        return iam.list(
+                iam.under(TYPE, null).filter(row -> role.equals(row.model().role())),
+                Resource::id,
+                row -> summary(iam, row));
     }
 
-    private static AddRoleToInstanceProfileResponse addRole(
-            IamCall iam, AddRoleToInstanceProfileRequest request) {
+    private static void addRole(IamCall iam, AddRoleToInstanceProfileRequest request) {
         iam.update(
-                TYPE,
-                request.instanceProfileName(),
+                PROFILE,
                 profile -> {
-                    Resource<IamRole> role = iam.get(IamState.ROLES, request.roleName());
+                    Resource<IamRole> role = iam.get(ROLE);
                     IamErrors.requireModifiable(role.model());
                     IamErrors.requireQuota(
                             "InstanceSessionsPerInstanceProfile",
@@ -98,14 +100,11 @@ final class InstanceProfiles {
                             1);
                     return profile.withRole(role.id());
                 });
-        return AddRoleToInstanceProfileResponse.builder().build();
     }
 
-    private static RemoveRoleFromInstanceProfileResponse removeRole(
-            IamCall iam, RemoveRoleFromInstanceProfileRequest request) {
+    private static void removeRole(IamCall iam, RemoveRoleFromInstanceProfileRequest request) {
         iam.update(
-                TYPE,
-                request.instanceProfileName(),
+                PROFILE,
                 profile -> {
                     if (!IamState.idOf(request.roleName()).equals(profile.role())) {
                         throw IamErrors.noSuchEntity(
@@ -114,22 +113,19 @@ final class InstanceProfiles {
                     }
                     return profile.withRole(null);
                 });
-        return RemoveRoleFromInstanceProfileResponse.builder().build();
     }
 
-    private static DeleteInstanceProfileResponse delete(
-            IamCall iam, DeleteInstanceProfileRequest request) {
+    private static void delete(IamCall iam, DeleteInstanceProfileRequest request) {
         iam.delete(
                 TYPE,
                 () -> {
-                    Resource<IamInstanceProfile> row = iam.get(TYPE, request.instanceProfileName());
+                    Resource<IamInstanceProfile> row = iam.get(PROFILE);
                     if (row.model().role() != null) {
                         throw IamErrors.deleteConflict(
                                 "Cannot delete entity, must remove roles from instance profile first.");
                     }
                     return row;
                 });
-        return DeleteInstanceProfileResponse.builder().build();
     }
 
     private static InstanceProfile summary(IamCall iam, Resource<IamInstanceProfile> row) {
@@ -147,6 +143,6 @@ final class InstanceProfiles {
     }
 
     private static InstanceProfile describe(IamCall iam, Resource<IamInstanceProfile> row) {
-        return summary(iam, row).toBuilder().tags(IamTags.describe(row)).build();
+        return summary(iam, row).toBuilder().tags(IamResources.tagsOf(row)).build();
     }
 }

@@ -1,8 +1,11 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.INVALID;
+import static io.gantry.control.services.iam.api.IamResources.PROVIDER;
+
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
-import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.iam.core.IamState;
 import io.gantry.control.services.iam.core.OidcProvider;
 import java.net.URI;
@@ -11,26 +14,25 @@ import java.time.Instant;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.iam.model.AddClientIdToOpenIdConnectProviderRequest;
-import software.amazon.awssdk.services.iam.model.AddClientIdToOpenIdConnectProviderResponse;
 import software.amazon.awssdk.services.iam.model.CreateOpenIdConnectProviderRequest;
 import software.amazon.awssdk.services.iam.model.CreateOpenIdConnectProviderResponse;
 import software.amazon.awssdk.services.iam.model.DeleteOpenIdConnectProviderRequest;
-import software.amazon.awssdk.services.iam.model.DeleteOpenIdConnectProviderResponse;
 import software.amazon.awssdk.services.iam.model.GetOpenIdConnectProviderRequest;
 import software.amazon.awssdk.services.iam.model.GetOpenIdConnectProviderResponse;
+import software.amazon.awssdk.services.iam.model.ListOpenIdConnectProviderTagsRequest;
 import software.amazon.awssdk.services.iam.model.ListOpenIdConnectProvidersRequest;
 import software.amazon.awssdk.services.iam.model.ListOpenIdConnectProvidersResponse;
 import software.amazon.awssdk.services.iam.model.OpenIDConnectProviderListEntry;
 import software.amazon.awssdk.services.iam.model.RemoveClientIdFromOpenIdConnectProviderRequest;
-import software.amazon.awssdk.services.iam.model.RemoveClientIdFromOpenIdConnectProviderResponse;
+import software.amazon.awssdk.services.iam.model.TagOpenIdConnectProviderRequest;
+import software.amazon.awssdk.services.iam.model.UntagOpenIdConnectProviderRequest;
 import software.amazon.awssdk.services.iam.model.UpdateOpenIdConnectProviderThumbprintRequest;
-import software.amazon.awssdk.services.iam.model.UpdateOpenIdConnectProviderThumbprintResponse;
 
 /** Serves OpenID Connect providers. */
 final class OidcProviders {
-    static final String SCHEME = "https://";
+    private static final String SCHEME = "https://";
 
     private static final ResourceType<OidcProvider> TYPE = IamState.OIDC_PROVIDERS;
     private static final int MAX_CLIENT_IDS = 100;
@@ -39,66 +41,35 @@ final class OidcProviders {
 
     private OidcProviders() {}
 
-    static void serve(IamOperations operations) {
-        operations
-                .writes(CreateOpenIdConnectProviderRequest.class, OidcProviders::create)
-                .reads(GetOpenIdConnectProviderRequest.class, OidcProviders::describe)
-                .reads(ListOpenIdConnectProvidersRequest.class, (iam, _) -> list(iam))
-                .writes(
-                        AddClientIdToOpenIdConnectProviderRequest.class,
-                        (iam, request) -> {
-                            change(
-                                    iam,
-                                    request.openIDConnectProviderArn(),
-                                    old ->
-                                            new OidcProvider(
-                                                    old.url(),
-                                                    Stream.concat(
-                                                                    old.clientIds().stream(),
-                                                                    Stream.of(request.clientID()))
-                                                            .toList(),
-                                                    old.thumbprints()));
-                            return AddClientIdToOpenIdConnectProviderResponse.builder().build();
-                        })
-                .writes(
+    static void declare(IamOperations api) {
+        api.write(CreateOpenIdConnectProviderRequest.class, OidcProviders::create)
+                .creates(
+                        PROVIDER,
+                        request -> String.valueOf(request.url()).replaceFirst("^" + SCHEME, ""));
+        api.read(GetOpenIdConnectProviderRequest.class, OidcProviders::describe).on(PROVIDER);
+        api.read(ListOpenIdConnectProvidersRequest.class, (iam, _) -> list(iam));
+        api.writeVoid(AddClientIdToOpenIdConnectProviderRequest.class, OidcProviders::addClientId)
+                .on(PROVIDER);
+        api.writeVoid(
                         RemoveClientIdFromOpenIdConnectProviderRequest.class,
                         OidcProviders::removeClientId)
-                .writes(
+                .on(PROVIDER);
+        api.writeVoid(
                         UpdateOpenIdConnectProviderThumbprintRequest.class,
-                        (iam, request) -> {
-                            change(
-                                    iam,
-                                    request.openIDConnectProviderArn(),
-                                    old ->
-                                            new OidcProvider(
-                                                    old.url(),
-                                                    old.clientIds(),
-                                                    request.thumbprintList()));
-                            return UpdateOpenIdConnectProviderThumbprintResponse.builder().build();
-                        })
-                .writes(
+                        OidcProviders::setThumbprints)
+                .on(PROVIDER);
+        api.writeVoid(
                         DeleteOpenIdConnectProviderRequest.class,
-                        (iam, request) -> {
-                            iam.delete(TYPE, () -> get(iam, request.openIDConnectProviderArn()));
-                            return DeleteOpenIdConnectProviderResponse.builder().build();
-                        });
+                        (iam, _) -> iam.delete(TYPE, () -> iam.get(PROVIDER)))
+                .on(PROVIDER);
+        api.tags(
+                TagOpenIdConnectProviderRequest.class,
+                UntagOpenIdConnectProviderRequest.class,
+                ListOpenIdConnectProviderTagsRequest.class,
+                PROVIDER);
     }
 
-    static @Nullable Resource<OidcProvider> find(View view, String account, String arn) {
-        Resource<OidcProvider> row = TYPE.find(view, arn.substring(arn.indexOf('/') + 1));
-        return row != null && row.model().arn(account).equals(arn) ? row : null;
-    }
-
-    static Resource<OidcProvider> get(IamCall iam, String arn) {
-        Resource<OidcProvider> row = find(iam.state(), iam.account(), arn);
-        if (row == null) {
-            throw IamErrors.noSuchEntity("OpenIDConnect Provider not found for arn " + arn);
-        }
-        return row;
-    }
-
-    private static CreateOpenIdConnectProviderResponse create(
-            IamCall iam, CreateOpenIdConnectProviderRequest request) {
+    private static SdkPojo create(IamCall iam, CreateOpenIdConnectProviderRequest request) {
         if (!isIssuer(request.url())) {
             throw IamErrors.validation(
                     "Invalid Open ID Connect Provider URL. It must begin with https://, name a host, and have no user, query or fragment.");
@@ -112,10 +83,12 @@ final class OidcProviders {
         Resource<OidcProvider> row =
                 iam.context()
                         .resources(TYPE)
-                        .create(IamTags.plusRequested(iam, Resource.of(provider.url(), provider)));
+                        .create(
+                                Resource.of(provider.url(), provider)
+                                        .withTags(RequestMembers.tags(request)));
         return CreateOpenIdConnectProviderResponse.builder()
                 .openIDConnectProviderArn(provider.arn(iam.account()))
-                .tags(IamTags.describe(row))
+                .tags(IamResources.tagsOf(row))
                 .build();
     }
 
@@ -137,26 +110,25 @@ final class OidcProviders {
                 "ClientIdsPerOpenIdConnectProvider", provider.clientIds().size(), MAX_CLIENT_IDS);
         if (provider.thumbprints().size() > MAX_THUMBPRINTS
                 || !provider.thumbprints().stream().allMatch(THUMBPRINT.asMatchPredicate())) {
-            throw IamErrors.invalid(
+            throw INVALID.apply(
                     "A provider has at most %d thumbprints, each of 40 hexadecimal digits."
                             .formatted(MAX_THUMBPRINTS));
         }
         return provider;
     }
 
-    private static GetOpenIdConnectProviderResponse describe(
-            IamCall iam, GetOpenIdConnectProviderRequest request) {
-        Resource<OidcProvider> row = get(iam, request.openIDConnectProviderArn());
+    private static SdkPojo describe(IamCall iam, GetOpenIdConnectProviderRequest request) {
+        Resource<OidcProvider> row = iam.get(PROVIDER);
         return GetOpenIdConnectProviderResponse.builder()
                 .url(row.model().url())
                 .clientIDList(row.model().clientIds())
                 .thumbprintList(row.model().thumbprints())
                 .createDate(Instant.ofEpochMilli(row.createdAtMillis()))
-                .tags(IamTags.describe(row))
+                .tags(IamResources.tagsOf(row))
                 .build();
     }
 
-    private static ListOpenIdConnectProvidersResponse list(IamCall iam) {
+    private static SdkPojo list(IamCall iam) {
         return ListOpenIdConnectProvidersResponse.builder()
                 .openIDConnectProviderList(
                         TYPE.list(iam.state(), "")
@@ -169,11 +141,10 @@ final class OidcProviders {
                 .build();
     }
 
-    private static RemoveClientIdFromOpenIdConnectProviderResponse removeClientId(
+    private static void removeClientId(
             IamCall iam, RemoveClientIdFromOpenIdConnectProviderRequest request) {
         change(
                 iam,
-                request.openIDConnectProviderArn(),
                 old ->
                         new OidcProvider(
                                 old.url(),
@@ -181,15 +152,25 @@ final class OidcProviders {
                                         .filter(id -> !id.equals(request.clientID()))
                                         .toList(),
                                 old.thumbprints()));
-        return RemoveClientIdFromOpenIdConnectProviderResponse.builder().build();
     }
 
-    private static void change(IamCall iam, String arn, UnaryOperator<OidcProvider> change) {
-        iam.put(
-                TYPE,
-                () -> {
-                    Resource<OidcProvider> row = get(iam, arn);
-                    return row.withModel(validated(change.apply(row.model())));
+    private static void addClientId(
+            IamCall iam, AddClientIdToOpenIdConnectProviderRequest request) {
+        change(
+                iam,
+                old -> {
+                    var ids =
+                            Stream.concat(old.clientIds().stream(), Stream.of(request.clientID()));
+                    return new OidcProvider(old.url(), ids.toList(), old.thumbprints());
                 });
+    }
+
+    private static void setThumbprints(
+            IamCall iam, UpdateOpenIdConnectProviderThumbprintRequest request) {
+        change(iam, old -> new OidcProvider(old.url(), old.clientIds(), request.thumbprintList()));
+    }
+
+    private static void change(IamCall iam, UnaryOperator<OidcProvider> change) {
+        iam.update(PROVIDER, old -> validated(change.apply(old)));
     }
 }

@@ -1,9 +1,14 @@
 package io.gantry.control.services.iam.api;
 
-import io.gantry.control.aws.Pages;
+import static io.gantry.control.services.iam.api.IamResources.INVALID;
+import static io.gantry.control.services.iam.api.IamResources.PAGING;
+import static io.gantry.control.services.iam.api.IamResources.POLICY;
+import static io.gantry.control.services.iam.api.IamResources.named;
+
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.iam.core.AwsManagedPolicies;
-import io.gantry.control.services.iam.core.Entity;
 import io.gantry.control.services.iam.core.IamGroup;
 import io.gantry.control.services.iam.core.IamRole;
 import io.gantry.control.services.iam.core.IamState;
@@ -20,19 +25,20 @@ import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.iam.model.CreatePolicyRequest;
 import software.amazon.awssdk.services.iam.model.CreatePolicyResponse;
 import software.amazon.awssdk.services.iam.model.DeletePolicyRequest;
-import software.amazon.awssdk.services.iam.model.DeletePolicyResponse;
 import software.amazon.awssdk.services.iam.model.GetPolicyRequest;
 import software.amazon.awssdk.services.iam.model.GetPolicyResponse;
 import software.amazon.awssdk.services.iam.model.ListEntitiesForPolicyRequest;
 import software.amazon.awssdk.services.iam.model.ListEntitiesForPolicyResponse;
 import software.amazon.awssdk.services.iam.model.ListPoliciesRequest;
-import software.amazon.awssdk.services.iam.model.ListPoliciesResponse;
+import software.amazon.awssdk.services.iam.model.ListPolicyTagsRequest;
 import software.amazon.awssdk.services.iam.model.Policy;
 import software.amazon.awssdk.services.iam.model.PolicyGroup;
 import software.amazon.awssdk.services.iam.model.PolicyRole;
 import software.amazon.awssdk.services.iam.model.PolicyScopeType;
 import software.amazon.awssdk.services.iam.model.PolicyUsageType;
 import software.amazon.awssdk.services.iam.model.PolicyUser;
+import software.amazon.awssdk.services.iam.model.TagPolicyRequest;
+import software.amazon.awssdk.services.iam.model.UntagPolicyRequest;
 
 /** Serves managed policies. */
 final class Policies {
@@ -65,18 +71,33 @@ final class Policies {
 
     private Policies() {}
 
-    static void serve(IamOperations operations) {
-        operations
-                .writes(CreatePolicyRequest.class, Policies::create)
-                .reads(
-                        GetPolicyRequest.class,
-                        (iam, request) ->
-                                GetPolicyResponse.builder()
-                                        .policy(describe(iam, iam.policy(request.policyArn())))
-                                        .build())
-                .reads(ListPoliciesRequest.class, Policies::list)
-                .reads(ListEntitiesForPolicyRequest.class, Policies::listEntities)
-                .writes(DeletePolicyRequest.class, Policies::delete);
+    static void declare(IamOperations api) {
+        api.write(CreatePolicyRequest.class, Policies::create).creates(POLICY, named("PolicyName"));
+        api.read(GetPolicyRequest.class, Policies::get).on(POLICY);
+        api.read(ListPoliciesRequest.class, Policies::list);
+        api.read(ListEntitiesForPolicyRequest.class, Policies::listEntities).on(POLICY);
+        api.writeVoid(DeletePolicyRequest.class, Policies::delete)
+                .on(POLICY)
+                .validates(Policies::requireOwn);
+        api.tags(
+                        TagPolicyRequest.class,
+                        UntagPolicyRequest.class,
+                        ListPolicyTagsRequest.class,
+                        POLICY)
+                .forEach(write -> write.validates(Policies::requireOwn));
+    }
+
+    /** Rejects a change of an AWS managed policy. */
+    static void requireOwn(SdkPojo request) {
+        String arn = RequestMembers.text(request, "PolicyArn");
+        if (arn.startsWith(AwsManagedPolicies.ARN_PREFIX)) {
+            throw AwsErrors.of(
+                    403, "AccessDenied", "Cannot change a policy outside your own account: " + arn);
+        }
+    }
+
+    private static SdkPojo get(IamCall iam, GetPolicyRequest request) {
+        return GetPolicyResponse.builder().policy(describe(iam, iam.get(POLICY))).build();
     }
 
     /** Orders policies by name. Unlike an ARN, it always fits into a marker. */
@@ -84,11 +105,10 @@ final class Policies {
         return IamState.idOf(arn) + (arn.startsWith(AwsManagedPolicies.ARN_PREFIX) ? " aws" : "");
     }
 
-    private static CreatePolicyResponse create(IamCall iam, CreatePolicyRequest request) {
+    private static SdkPojo create(IamCall iam, CreatePolicyRequest request) {
         PolicyVersions.validate(request.policyDocument());
         if (iam.path().startsWith(IamRole.SERVICE_LINKED_PATH)) {
-            throw IamErrors.invalid(
-                    "The path %s is reserved.".formatted(IamRole.SERVICE_LINKED_PATH));
+            throw INVALID.apply("The path %s is reserved.".formatted(IamRole.SERVICE_LINKED_PATH));
         }
         ManagedPolicy policy =
                 new ManagedPolicy(
@@ -129,16 +149,12 @@ final class Policies {
                                                 || usage.includes(
                                                         arn(iam, row),
                                                         request.policyUsageFilter()));
-        var page =
-                iam.page(
-                        rows,
-                        row -> sortKey(arn(iam, row)),
-                        row -> summary(iam, row, usage).build());
-        return iam.paged(ListPoliciesResponse.builder().policies(page.rows()), page);
+        return iam.list(
+                rows, row -> sortKey(arn(iam, row)), row -> summary(iam, row, usage).build());
     }
 
     private static SdkPojo listEntities(IamCall iam, ListEntitiesForPolicyRequest request) {
-        String arn = arn(iam, iam.policy(request.policyArn()));
+        String arn = arn(iam, iam.get(POLICY));
         PolicyUsageType usage = request.policyUsageFilter();
         Stream<PolicyHolder<?>> holders =
                 holders(iam, request.pathPrefix())
@@ -157,11 +173,11 @@ final class Policies {
                                                 || (usage != PolicyUsageType.PERMISSIONS_POLICY
                                                         && arn.equals(
                                                                 holder.policies().boundary())));
-        Pages.Page<Entity> page =
-                iam.page(
+        var page =
+                PAGING.page(
+                        request,
                         holders,
-                        holder -> holder.type() + '/' + IamState.idOf(holder.name()),
-                        holder -> holder);
+                        holder -> holder.type() + '/' + IamState.idOf(holder.name()));
         var response =
                 ListEntitiesForPolicyResponse.builder()
                         .policyUsers(
@@ -197,18 +213,17 @@ final class Policies {
         return iam.paged(response, page);
     }
 
-    private static DeletePolicyResponse delete(IamCall iam, DeletePolicyRequest request) {
+    private static void delete(IamCall iam, DeletePolicyRequest request) {
         iam.delete(
                 IamState.POLICIES,
                 () -> {
-                    Resource<ManagedPolicy> row = iam.ownPolicy(request.policyArn());
+                    Resource<ManagedPolicy> row = iam.get(POLICY);
                     if (row.model().versions().size() > 1) {
                         throw IamErrors.deleteConflict(
                                 "This policy has more than one version. Delete all but the default version first.");
                     }
                     return row;
                 });
-        return DeletePolicyResponse.builder().build();
     }
 
     private static Stream<PolicyHolder<?>> holders(IamCall iam, @Nullable String pathPrefix) {
@@ -220,8 +235,7 @@ final class Policies {
     }
 
     private static String arn(IamCall iam, Resource<ManagedPolicy> row) {
-        // Only AWS managed policies are not stored.
-        return row.model().arn(row.version() == 0 ? "aws" : iam.account());
+        return POLICY.arn(iam.context().region(), row);
     }
 
     private static Policy.Builder summary(IamCall iam, Resource<ManagedPolicy> row, Usage usage) {
@@ -247,7 +261,7 @@ final class Policies {
     private static Policy describe(IamCall iam, Resource<ManagedPolicy> row) {
         return summary(iam, row, Usage.of(iam))
                 .description(row.model().description())
-                .tags(IamTags.describe(row))
+                .tags(IamResources.tagsOf(row))
                 .build();
     }
 }

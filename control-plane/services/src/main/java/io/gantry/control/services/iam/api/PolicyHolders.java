@@ -1,7 +1,13 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.GROUP;
+import static io.gantry.control.services.iam.api.IamResources.POLICY;
+import static io.gantry.control.services.iam.api.IamResources.ROLE;
+import static io.gantry.control.services.iam.api.IamResources.USER;
+
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Pages.Page;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.SdkModels;
 import io.gantry.control.aws.policy.PolicyDocument.Kind;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
@@ -19,6 +25,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.iam.model.AttachedPermissionsBoundary;
 import software.amazon.awssdk.services.iam.model.AttachedPolicy;
 
@@ -29,13 +36,17 @@ import software.amazon.awssdk.services.iam.model.AttachedPolicy;
  * @param maxInlineSize of all inline policies of one entity together
  */
 record PolicyHolders<M extends PolicyHolder<M>>(
-        ResourceType<M> type, String noun, int maxInlineSize, int maxAttached) {
+        ApiResource<M> resource,
+        ResourceType<M> type,
+        String noun,
+        int maxInlineSize,
+        int maxAttached) {
     static final PolicyHolders<IamUser> USERS =
-            new PolicyHolders<>(IamState.USERS, "User", 2_048, 20);
+            new PolicyHolders<>(USER, IamState.USERS, "User", 2_048, 20);
     static final PolicyHolders<IamGroup> GROUPS =
-            new PolicyHolders<>(IamState.GROUPS, "Group", 5_120, 10);
+            new PolicyHolders<>(GROUP, IamState.GROUPS, "Group", 5_120, 10);
     static final PolicyHolders<IamRole> ROLES =
-            new PolicyHolders<>(IamState.ROLES, "Role", 10_240, 20);
+            new PolicyHolders<>(ROLE, IamState.ROLES, "Role", 10_240, 20);
     static final List<PolicyHolders<?>> ALL = List.of(USERS, GROUPS, ROLES);
 
     /** The policies of a new user or role. */
@@ -57,11 +68,12 @@ record PolicyHolders<M extends PolicyHolder<M>>(
                         .build();
     }
 
-    void putInline(IamCall iam, String name, String policy, String document) {
+    void putInline(IamCall iam, SdkPojo request) {
+        String policy = iam.text("PolicyName");
+        String document = iam.text("PolicyDocument");
         Documents.validate(document, Kind.IDENTITY);
         change(
                 iam,
-                name,
                 held -> {
                     Map<String, String> inline = inlineOf(held);
                     inline.put(policy, document);
@@ -77,10 +89,10 @@ record PolicyHolders<M extends PolicyHolder<M>>(
                 });
     }
 
-    void deleteInline(IamCall iam, String name, String policy) {
+    void deleteInline(IamCall iam, SdkPojo request) {
+        String policy = iam.text("PolicyName");
         change(
                 iam,
-                name,
                 held -> {
                     Map<String, String> inline = inlineOf(held);
                     if (inline.remove(policy) == null) {
@@ -90,24 +102,27 @@ record PolicyHolders<M extends PolicyHolder<M>>(
                 });
     }
 
-    /** An inline policy's document, encoded. */
-    String inline(IamCall iam, String name, String policy) {
-        String document = inlineOf(held(iam, name)).get(policy);
+    SdkPojo getInline(IamCall iam, SdkPojo request) {
+        String policy = iam.text("PolicyName");
+        String document = inlineOf(held(iam)).get(policy);
         if (document == null) {
             throw noSuchPolicy(policy);
         }
-        return Documents.encode(document);
+        String name = noun + "Name";
+        String encoded = Documents.encode(document);
+        return SdkModels.response(
+                request.getClass(),
+                Map.of(name, iam.text(name), "PolicyName", policy, "PolicyDocument", encoded));
     }
 
-    Page<String> inlineNames(IamCall iam, String name) {
-        return iam.page(
-                held(iam, name).inline().keySet().stream(), policy -> policy, policy -> policy);
+    SdkPojo listInline(IamCall iam, SdkPojo request) {
+        return iam.list(held(iam).inline().keySet().stream(), name -> name, name -> name);
     }
 
-    void attach(IamCall iam, String name, String arn) {
+    void attach(IamCall iam, SdkPojo request) {
+        String arn = iam.text("PolicyArn");
         change(
                 iam,
-                name,
                 held -> {
                     requireAttachable(iam, arn);
                     HeldPolicies changed =
@@ -120,10 +135,10 @@ record PolicyHolders<M extends PolicyHolder<M>>(
                 });
     }
 
-    void detach(IamCall iam, String name, String arn) {
+    void detach(IamCall iam, SdkPojo request) {
+        String arn = iam.text("PolicyArn");
         change(
                 iam,
-                name,
                 held -> {
                     if (!held.attached().contains(arn)) {
                         throw IamErrors.noSuchEntity("Policy %s was not found.".formatted(arn));
@@ -133,13 +148,11 @@ record PolicyHolders<M extends PolicyHolder<M>>(
                 });
     }
 
-    Page<AttachedPolicy> attached(IamCall iam, String name, @Nullable String pathPrefix) {
-        return iam.page(
-                held(iam, name).attached().stream()
-                        .filter(
-                                arn ->
-                                        pathPrefix == null
-                                                || arn.startsWith(pathPrefix, arn.indexOf('/'))),
+    SdkPojo listAttached(IamCall iam, SdkPojo request) {
+        String prefix = iam.text("PathPrefix");
+        return iam.list(
+                held(iam).attached().stream()
+                        .filter(arn -> arn.startsWith(prefix, arn.indexOf('/'))),
                 Policies::sortKey,
                 arn ->
                         AttachedPolicy.builder()
@@ -148,11 +161,12 @@ record PolicyHolders<M extends PolicyHolder<M>>(
                                 .build());
     }
 
-    /** Sets the boundary, or removes it for null. */
-    void setBoundary(IamCall iam, String name, @Nullable String arn) {
+    /** Sets the boundary, or removes it if the request has none. */
+    void setBoundary(IamCall iam, SdkPojo request) {
+        String arn = iam.optional("PermissionsBoundary");
+        String name = iam.text(noun + "Name");
         change(
                 iam,
-                name,
                 held -> {
                     if (arn != null) {
                         requireAttachable(iam, arn);
@@ -165,11 +179,11 @@ record PolicyHolders<M extends PolicyHolder<M>>(
     }
 
     /** Deletes an entity that has no policies, other than a boundary, and is in no group. */
-    void delete(IamCall iam, String name) {
+    void delete(IamCall iam, SdkPojo request) {
         iam.delete(
                 type,
                 () -> {
-                    Resource<M> row = iam.get(type, name);
+                    Resource<M> row = iam.get(resource);
                     IamErrors.requireModifiable(row.model());
                     if (!row.model().policies().attached().isEmpty()) {
                         throw IamErrors.deleteConflict(
@@ -187,14 +201,13 @@ record PolicyHolders<M extends PolicyHolder<M>>(
                 });
     }
 
-    private HeldPolicies held(IamCall iam, String name) {
-        return iam.get(type, name).model().policies();
+    private HeldPolicies held(IamCall iam) {
+        return iam.get(resource).model().policies();
     }
 
-    private void change(IamCall iam, String name, UnaryOperator<HeldPolicies> change) {
+    private void change(IamCall iam, UnaryOperator<HeldPolicies> change) {
         iam.update(
-                type,
-                name,
+                resource,
                 holder -> {
                     IamErrors.requireModifiable(holder);
                     return holder.withPolicies(change.apply(holder.policies()));
@@ -208,7 +221,10 @@ record PolicyHolders<M extends PolicyHolder<M>>(
     }
 
     private static void requireAttachable(IamCall iam, String arn) {
-        if (iam.policy(arn).model().path().equals(IamRole.SERVICE_LINKED_PATH)) {
+        if (POLICY.get(iam.context().scope(), arn)
+                .model()
+                .path()
+                .equals(IamRole.SERVICE_LINKED_PATH)) {
             throw AwsErrors.of(
                     "PolicyNotAttachable", "Cannot attach a service-linked role's policy: " + arn);
         }

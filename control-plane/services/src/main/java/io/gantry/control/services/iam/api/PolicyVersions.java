@@ -1,24 +1,20 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.POLICY;
+
 import io.gantry.control.aws.policy.PolicyDocument.Kind;
-import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.services.iam.core.IamState;
 import io.gantry.control.services.iam.core.ManagedPolicy;
 import io.gantry.control.services.iam.core.ManagedPolicy.Version;
 import java.time.Instant;
-import java.util.function.UnaryOperator;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.iam.model.CreatePolicyVersionRequest;
 import software.amazon.awssdk.services.iam.model.CreatePolicyVersionResponse;
 import software.amazon.awssdk.services.iam.model.DeletePolicyVersionRequest;
-import software.amazon.awssdk.services.iam.model.DeletePolicyVersionResponse;
 import software.amazon.awssdk.services.iam.model.GetPolicyVersionRequest;
 import software.amazon.awssdk.services.iam.model.GetPolicyVersionResponse;
 import software.amazon.awssdk.services.iam.model.ListPolicyVersionsRequest;
-import software.amazon.awssdk.services.iam.model.ListPolicyVersionsResponse;
 import software.amazon.awssdk.services.iam.model.PolicyVersion;
 import software.amazon.awssdk.services.iam.model.SetDefaultPolicyVersionRequest;
-import software.amazon.awssdk.services.iam.model.SetDefaultPolicyVersionResponse;
 
 /** Serves the versions of managed policies. */
 final class PolicyVersions {
@@ -27,23 +23,18 @@ final class PolicyVersions {
 
     private PolicyVersions() {}
 
-    static void serve(IamOperations operations) {
-        operations
-                .writes(CreatePolicyVersionRequest.class, PolicyVersions::create)
-                .reads(GetPolicyVersionRequest.class, PolicyVersions::get)
-                .reads(ListPolicyVersionsRequest.class, PolicyVersions::list)
-                .writes(DeletePolicyVersionRequest.class, PolicyVersions::delete)
-                .writes(
-                        SetDefaultPolicyVersionRequest.class,
-                        (iam, request) -> {
-                            change(
-                                    iam,
-                                    request.policyArn(),
-                                    policy ->
-                                            policy.withDefault(
-                                                    version(policy, request.versionId())));
-                            return SetDefaultPolicyVersionResponse.builder().build();
-                        });
+    static void declare(IamOperations api) {
+        api.write(CreatePolicyVersionRequest.class, PolicyVersions::create)
+                .on(POLICY)
+                .validates(Policies::requireOwn);
+        api.read(GetPolicyVersionRequest.class, PolicyVersions::get).on(POLICY);
+        api.read(ListPolicyVersionsRequest.class, PolicyVersions::list).on(POLICY);
+        api.writeVoid(DeletePolicyVersionRequest.class, PolicyVersions::delete)
+                .on(POLICY)
+                .validates(Policies::requireOwn);
+        api.writeVoid(SetDefaultPolicyVersionRequest.class, PolicyVersions::setDefault)
+                .on(POLICY)
+                .validates(Policies::requireOwn);
     }
 
     static void validate(String document) {
@@ -51,13 +42,11 @@ final class PolicyVersions {
         IamErrors.requireQuota("PolicySize", Documents.size(document), MAX_SIZE);
     }
 
-    private static CreatePolicyVersionResponse create(
-            IamCall iam, CreatePolicyVersionRequest request) {
+    private static SdkPojo create(IamCall iam, CreatePolicyVersionRequest request) {
         validate(request.policyDocument());
-        ManagedPolicy stored =
-                change(
-                        iam,
-                        request.policyArn(),
+        var row =
+                iam.update(
+                        POLICY,
                         policy -> {
                             IamErrors.requireQuota(
                                     "VersionsPerPolicy",
@@ -68,13 +57,14 @@ final class PolicyVersions {
                                     iam.nowMillis(),
                                     Boolean.TRUE.equals(request.setAsDefault()));
                         });
+        ManagedPolicy stored = row.model();
         return CreatePolicyVersionResponse.builder()
                 .policyVersion(summary(stored, stored.versions().getLast()).build())
                 .build();
     }
 
-    private static GetPolicyVersionResponse get(IamCall iam, GetPolicyVersionRequest request) {
-        ManagedPolicy policy = iam.policy(request.policyArn()).model();
+    private static SdkPojo get(IamCall iam, GetPolicyVersionRequest request) {
+        ManagedPolicy policy = iam.get(POLICY).model();
         Version version = version(policy, request.versionId());
         return GetPolicyVersionResponse.builder()
                 .policyVersion(
@@ -85,21 +75,17 @@ final class PolicyVersions {
     }
 
     private static SdkPojo list(IamCall iam, ListPolicyVersionsRequest request) {
-        ManagedPolicy policy = iam.policy(request.policyArn()).model();
+        ManagedPolicy policy = iam.get(POLICY).model();
         // The keys put the newest version first.
-        var page =
-                iam.page(
-                        policy.versions().stream(),
-                        version -> String.valueOf(Integer.MAX_VALUE - version.number()),
-                        version -> summary(policy, version).build());
-        return iam.paged(ListPolicyVersionsResponse.builder().versions(page.rows()), page);
+        return iam.list(
+                policy.versions().stream(),
+                version -> String.valueOf(Integer.MAX_VALUE - version.number()),
+                version -> summary(policy, version).build());
     }
 
-    private static DeletePolicyVersionResponse delete(
-            IamCall iam, DeletePolicyVersionRequest request) {
-        change(
-                iam,
-                request.policyArn(),
+    private static void delete(IamCall iam, DeletePolicyVersionRequest request) {
+        iam.update(
+                POLICY,
                 policy -> {
                     Version version = version(policy, request.versionId());
                     if (version.number() == policy.defaultVersion()) {
@@ -108,18 +94,10 @@ final class PolicyVersions {
                     }
                     return policy.minusVersion(version);
                 });
-        return DeletePolicyVersionResponse.builder().build();
     }
 
-    private static ManagedPolicy change(
-            IamCall iam, String arn, UnaryOperator<ManagedPolicy> change) {
-        return iam.put(
-                        IamState.POLICIES,
-                        () -> {
-                            Resource<ManagedPolicy> row = iam.ownPolicy(arn);
-                            return row.withModel(change.apply(row.model()));
-                        })
-                .model();
+    private static void setDefault(IamCall iam, SetDefaultPolicyVersionRequest request) {
+        iam.update(POLICY, policy -> policy.withDefault(version(policy, request.versionId())));
     }
 
     private static Version version(ManagedPolicy policy, String id) {

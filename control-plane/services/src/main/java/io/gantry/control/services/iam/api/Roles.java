@@ -1,26 +1,40 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.INVALID;
+import static io.gantry.control.services.iam.api.IamResources.ROLE;
+import static io.gantry.control.services.iam.api.IamResources.named;
+import static io.gantry.control.services.iam.api.PolicyHolders.ROLES;
+
 import io.gantry.control.aws.policy.PolicyDocument.Kind;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.iam.core.IamRole;
 import io.gantry.control.services.iam.core.IamState;
 import java.time.Instant;
 import java.util.Objects;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.iam.model.AttachRolePolicyRequest;
 import software.amazon.awssdk.services.iam.model.CreateRoleRequest;
 import software.amazon.awssdk.services.iam.model.CreateRoleResponse;
+import software.amazon.awssdk.services.iam.model.DeleteRolePermissionsBoundaryRequest;
+import software.amazon.awssdk.services.iam.model.DeleteRolePolicyRequest;
 import software.amazon.awssdk.services.iam.model.DeleteRoleRequest;
-import software.amazon.awssdk.services.iam.model.DeleteRoleResponse;
+import software.amazon.awssdk.services.iam.model.DetachRolePolicyRequest;
+import software.amazon.awssdk.services.iam.model.GetRolePolicyRequest;
 import software.amazon.awssdk.services.iam.model.GetRoleRequest;
 import software.amazon.awssdk.services.iam.model.GetRoleResponse;
+import software.amazon.awssdk.services.iam.model.ListAttachedRolePoliciesRequest;
+import software.amazon.awssdk.services.iam.model.ListRolePoliciesRequest;
+import software.amazon.awssdk.services.iam.model.ListRoleTagsRequest;
 import software.amazon.awssdk.services.iam.model.ListRolesRequest;
-import software.amazon.awssdk.services.iam.model.ListRolesResponse;
+import software.amazon.awssdk.services.iam.model.PutRolePermissionsBoundaryRequest;
+import software.amazon.awssdk.services.iam.model.PutRolePolicyRequest;
 import software.amazon.awssdk.services.iam.model.Role;
+import software.amazon.awssdk.services.iam.model.TagRoleRequest;
+import software.amazon.awssdk.services.iam.model.UntagRoleRequest;
 import software.amazon.awssdk.services.iam.model.UpdateAssumeRolePolicyRequest;
-import software.amazon.awssdk.services.iam.model.UpdateAssumeRolePolicyResponse;
 import software.amazon.awssdk.services.iam.model.UpdateRoleDescriptionRequest;
 import software.amazon.awssdk.services.iam.model.UpdateRoleDescriptionResponse;
 import software.amazon.awssdk.services.iam.model.UpdateRoleRequest;
-import software.amazon.awssdk.services.iam.model.UpdateRoleResponse;
 
 /** Serves roles and their trust policies. */
 final class Roles {
@@ -28,42 +42,35 @@ final class Roles {
 
     private Roles() {}
 
-    static void serve(IamOperations operations) {
-        operations
-                .writes(CreateRoleRequest.class, Roles::create)
-                .reads(
-                        GetRoleRequest.class,
-                        (iam, request) ->
-                                GetRoleResponse.builder()
-                                        .role(
-                                                describe(
-                                                        iam,
-                                                        iam.get(
-                                                                IamState.ROLES,
-                                                                request.roleName())))
-                                        .build())
-                .reads(
-                        ListRolesRequest.class,
-                        (iam, request) -> {
-                            var page =
-                                    iam.page(
-                                            iam.under(IamState.ROLES, request.pathPrefix()),
-                                            Resource::id,
-                                            row -> summary(iam, row));
-                            return iam.paged(ListRolesResponse.builder().roles(page.rows()), page);
-                        })
-                .writes(UpdateRoleRequest.class, Roles::update)
-                .writes(UpdateRoleDescriptionRequest.class, Roles::updateDescription)
-                .writes(UpdateAssumeRolePolicyRequest.class, Roles::updateTrustPolicy)
-                .writes(
-                        DeleteRoleRequest.class,
-                        (iam, request) -> {
-                            PolicyHolders.ROLES.delete(iam, request.roleName());
-                            return DeleteRoleResponse.builder().build();
-                        });
+    static void declare(IamOperations api) {
+        api.write(CreateRoleRequest.class, Roles::create).creates(ROLE, named("RoleName"));
+        api.read(ListRolesRequest.class, Roles::list);
+        api.writeVoid(DeleteRoleRequest.class, ROLES::delete).on(ROLE);
+        api.writeVoid(PutRolePolicyRequest.class, ROLES::putInline).on(ROLE);
+        api.writeVoid(DeleteRolePolicyRequest.class, ROLES::deleteInline).on(ROLE);
+        api.read(GetRolePolicyRequest.class, ROLES::getInline).on(ROLE);
+        api.read(ListRolePoliciesRequest.class, ROLES::listInline).on(ROLE);
+        api.writeVoid(AttachRolePolicyRequest.class, ROLES::attach).on(ROLE);
+        api.writeVoid(DetachRolePolicyRequest.class, ROLES::detach).on(ROLE);
+        api.read(ListAttachedRolePoliciesRequest.class, ROLES::listAttached).on(ROLE);
+        api.writeVoid(PutRolePermissionsBoundaryRequest.class, ROLES::setBoundary).on(ROLE);
+        api.writeVoid(DeleteRolePermissionsBoundaryRequest.class, ROLES::setBoundary).on(ROLE);
+        api.read(GetRoleRequest.class, Roles::get).on(ROLE);
+        api.writeVoid(UpdateRoleRequest.class, Roles::update).on(ROLE);
+        api.write(UpdateRoleDescriptionRequest.class, Roles::updateDescription).on(ROLE);
+        api.writeVoid(UpdateAssumeRolePolicyRequest.class, Roles::updateTrustPolicy).on(ROLE);
+        api.tags(TagRoleRequest.class, UntagRoleRequest.class, ListRoleTagsRequest.class, ROLE);
     }
 
-    private static CreateRoleResponse create(IamCall iam, CreateRoleRequest request) {
+    private static SdkPojo get(IamCall iam, GetRoleRequest request) {
+        return GetRoleResponse.builder().role(describe(iam, iam.get(ROLE))).build();
+    }
+
+    private static SdkPojo list(IamCall iam, ListRolesRequest request) {
+        return iam.list(iam.under(IamState.ROLES, request.pathPrefix()), Roles::summary);
+    }
+
+    private static SdkPojo create(IamCall iam, CreateRoleRequest request) {
         validateTrustPolicy(request.assumeRolePolicyDocument());
         var role =
                 new IamRole(
@@ -76,7 +83,7 @@ final class Roles {
                         Objects.requireNonNullElse(
                                 request.maxSessionDuration(), IamRole.DEFAULT_SESSION_SECONDS));
         if (role.serviceLinked()) {
-            throw IamErrors.invalid(
+            throw INVALID.apply(
                     "Path prefix '%s' can only be used for service-linked roles."
                             .formatted(IamRole.SERVICE_LINKED_PATH));
         }
@@ -85,40 +92,31 @@ final class Roles {
                 .build();
     }
 
-    private static UpdateRoleResponse update(IamCall iam, UpdateRoleRequest request) {
+    private static void update(IamCall iam, UpdateRoleRequest request) {
         iam.update(
-                IamState.ROLES,
-                request.roleName(),
+                ROLE,
                 role -> {
                     if (request.maxSessionDuration() != null) {
                         IamErrors.requireModifiable(role);
                     }
                     return role.withSettings(request.description(), request.maxSessionDuration());
                 });
-        return UpdateRoleResponse.builder().build();
     }
 
-    private static UpdateRoleDescriptionResponse updateDescription(
-            IamCall iam, UpdateRoleDescriptionRequest request) {
+    private static SdkPojo updateDescription(IamCall iam, UpdateRoleDescriptionRequest request) {
         Resource<IamRole> row =
-                iam.update(
-                        IamState.ROLES,
-                        request.roleName(),
-                        role -> role.withSettings(request.description(), null));
+                iam.update(ROLE, role -> role.withSettings(request.description(), null));
         return UpdateRoleDescriptionResponse.builder().role(describe(iam, row)).build();
     }
 
-    private static UpdateAssumeRolePolicyResponse updateTrustPolicy(
-            IamCall iam, UpdateAssumeRolePolicyRequest request) {
+    private static void updateTrustPolicy(IamCall iam, UpdateAssumeRolePolicyRequest request) {
         validateTrustPolicy(request.policyDocument());
         iam.update(
-                IamState.ROLES,
-                request.roleName(),
+                ROLE,
                 role -> {
                     IamErrors.requireModifiable(role);
                     return role.withTrustPolicy(request.policyDocument());
                 });
-        return UpdateAssumeRolePolicyResponse.builder().build();
     }
 
     private static void validateTrustPolicy(String document) {
@@ -144,7 +142,7 @@ final class Roles {
     private static Role describe(IamCall iam, Resource<IamRole> row) {
         return summary(iam, row).toBuilder()
                 .permissionsBoundary(PolicyHolders.describeBoundary(row.model()))
-                .tags(IamTags.describe(row))
+                .tags(IamResources.tagsOf(row))
                 .build();
     }
 }

@@ -1,5 +1,8 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.INVALID;
+import static io.gantry.control.services.iam.api.IamResources.ROLE;
+
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.iam.core.HeldPolicies;
 import io.gantry.control.services.iam.core.IamRole;
@@ -10,6 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.iam.model.CreateServiceLinkedRoleRequest;
 import software.amazon.awssdk.services.iam.model.CreateServiceLinkedRoleResponse;
 import software.amazon.awssdk.services.iam.model.DeleteServiceLinkedRoleRequest;
@@ -55,22 +59,20 @@ final class ServiceLinkedRoles {
 
     private ServiceLinkedRoles() {}
 
-    static void serve(IamOperations operations) {
-        operations
-                .writes(CreateServiceLinkedRoleRequest.class, ServiceLinkedRoles::create)
-                .writes(DeleteServiceLinkedRoleRequest.class, ServiceLinkedRoles::delete)
-                .reads(GetServiceLinkedRoleDeletionStatusRequest.class, ServiceLinkedRoles::status);
+    static void declare(IamOperations api) {
+        api.write(CreateServiceLinkedRoleRequest.class, ServiceLinkedRoles::create)
+                .creates(ROLE, request -> path(request) + name(request))
+                .condition("iam:AWSServiceName", CreateServiceLinkedRoleRequest::awsServiceName)
+                .restricts("AWSServiceName", String.join(", ", new TreeSet<>(SERVICES.keySet())));
+        api.write(DeleteServiceLinkedRoleRequest.class, ServiceLinkedRoles::delete).on(ROLE);
+        api.read(GetServiceLinkedRoleDeletionStatusRequest.class, ServiceLinkedRoles::status)
+                .on(ROLE, (_, request) -> roleOf(request.deletionTaskId()));
     }
 
-    /** The path and name of the role that a request creates; the request may be invalid. */
-    static String pathAndName(CreateServiceLinkedRoleRequest request) {
-        return path(request) + name(request);
-    }
-
-    /** The path and name of the role that a deletion task is about; null if the id is invalid. */
-    static @Nullable String pathAndName(@Nullable String taskId) {
+    /** The path and name of the role that a deletion task is about; none if the id is invalid. */
+    private static List<String> roleOf(@Nullable String taskId) {
         Matcher task = TASK.matcher(String.valueOf(taskId));
-        return task.matches() ? task.group(1) : null;
+        return task.matches() ? List.of(task.group(1)) : List.of();
     }
 
     private static String path(CreateServiceLinkedRoleRequest request) {
@@ -83,28 +85,27 @@ final class ServiceLinkedRoles {
                 + (request.customSuffix() == null ? "" : '_' + request.customSuffix());
     }
 
-    private static CreateServiceLinkedRoleResponse create(
-            IamCall iam, CreateServiceLinkedRoleRequest request) {
+    private static SdkPojo create(IamCall iam, CreateServiceLinkedRoleRequest request) {
         String service = request.awsServiceName();
         Definition definition = SERVICES.get(service);
         if (definition == null) {
-            throw IamErrors.invalid(
+            throw INVALID.apply(
                     "Gantry has no service-linked role for %s, only for %s."
                             .formatted(
                                     service, String.join(", ", new TreeSet<>(SERVICES.keySet()))));
         }
         if (request.customSuffix() != null && !definition.allowsSuffix()) {
-            throw IamErrors.invalid("Custom suffix is not allowed for " + service);
+            throw INVALID.apply("Custom suffix is not allowed for " + service);
         }
         String name = name(request);
         if (name.length() > MAX_NAME_LENGTH) {
-            throw IamErrors.invalid(
+            throw INVALID.apply(
                     "The role name %s is longer than %d characters."
                             .formatted(name, MAX_NAME_LENGTH));
         }
         if (iam.context().earlierReply() == null
                 && IamState.ROLES.find(iam.state(), IamState.idOf(name)) != null) {
-            throw IamErrors.invalid(
+            throw INVALID.apply(
                     "Service role name %s has been taken in this account, please try a different suffix."
                             .formatted(name));
         }
@@ -124,15 +125,13 @@ final class ServiceLinkedRoles {
                 .build();
     }
 
-    private static DeleteServiceLinkedRoleResponse delete(
-            IamCall iam, DeleteServiceLinkedRoleRequest request) {
+    private static SdkPojo delete(IamCall iam, DeleteServiceLinkedRoleRequest request) {
         var role =
                 (IamRole)
                         iam.delete(
                                         IamState.ROLES,
                                         () -> {
-                                            Resource<IamRole> row =
-                                                    iam.get(IamState.ROLES, request.roleName());
+                                            Resource<IamRole> row = iam.get(ROLE);
                                             if (!row.model().serviceLinked()) {
                                                 throw IamErrors.noSuchEntity(
                                                         "The role %s is not a service-linked role."
@@ -146,8 +145,7 @@ final class ServiceLinkedRoles {
                 .build();
     }
 
-    private static GetServiceLinkedRoleDeletionStatusResponse status(
-            IamCall iam, GetServiceLinkedRoleDeletionStatusRequest request) {
+    private static SdkPojo status(IamCall iam, GetServiceLinkedRoleDeletionStatusRequest request) {
         Matcher task = TASK.matcher(request.deletionTaskId());
         boolean valid = task.matches();
         Resource<IamRole> row =

@@ -1,6 +1,15 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.GROUP;
+import static io.gantry.control.services.iam.api.IamResources.INVALID;
+import static io.gantry.control.services.iam.api.IamResources.PAGING;
+import static io.gantry.control.services.iam.api.IamResources.ROLE;
+import static io.gantry.control.services.iam.api.IamResources.USER;
+
 import io.gantry.control.aws.Pages;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.ApiResource;
 import io.gantry.control.aws.policy.Decision;
 import io.gantry.control.aws.policy.MalformedPolicyException;
 import io.gantry.control.aws.policy.Permission;
@@ -9,7 +18,6 @@ import io.gantry.control.aws.policy.PolicyDocument.Kind;
 import io.gantry.control.aws.policy.PolicyEvaluator;
 import io.gantry.control.aws.policy.PolicySet;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.iam.core.Entity;
 import io.gantry.control.services.iam.core.IamGroup;
 import io.gantry.control.services.iam.core.IamPolicies;
@@ -29,26 +37,12 @@ import software.amazon.awssdk.services.iam.model.ContextEntry;
 import software.amazon.awssdk.services.iam.model.EvaluationResult;
 import software.amazon.awssdk.services.iam.model.PolicyEvaluationDecisionType;
 import software.amazon.awssdk.services.iam.model.SimulateCustomPolicyRequest;
-import software.amazon.awssdk.services.iam.model.SimulateCustomPolicyResponse;
 import software.amazon.awssdk.services.iam.model.SimulatePrincipalPolicyRequest;
-import software.amazon.awssdk.services.iam.model.SimulatePrincipalPolicyResponse;
 import software.amazon.awssdk.services.iam.model.Statement;
 
 /** Serves the policy simulator, with the evaluator that decides real requests. */
 final class Simulation {
-    private static final Set<String> SUPPORTED =
-            Set.of(
-                    "PolicySourceArn",
-                    "PolicyInputList",
-                    "PermissionsBoundaryPolicyInputList",
-                    "ActionNames",
-                    "ResourceArns",
-                    "ResourcePolicy",
-                    "ResourceOwner",
-                    "CallerArn",
-                    "ContextEntries",
-                    "MaxItems",
-                    "Marker");
+
     private static final int MAX_INPUT_CHARACTERS = 131_072;
 
     private final IamCall iam;
@@ -59,90 +53,64 @@ final class Simulation {
     private Simulation(IamCall iam, PolicySet own, @Nullable Resource<? extends Entity> principal) {
         this.iam = iam;
         validate(iam.request());
-        String named = Members.text(iam.request(), "CallerArn");
-        Resource<? extends Entity> caller = named == null ? principal : holder(iam, named);
+        String named = iam.optional("CallerArn");
+        Resource<? extends Entity> caller =
+                named == null ? principal : holder(iam.context().scope(), named);
         this.policies = withResourcePolicy(withInputs(own), caller);
         this.context = Permission.of("", "").with(principalKeys(caller)).with(requestedKeys());
     }
 
-    static void serve(IamOperations operations) {
+    static void declare(IamOperations api) {
         var stored = new IamPolicies();
-        operations
-                .reads(
+        api.read(
                         SimulateCustomPolicyRequest.class,
-                        (iam, _) -> {
-                            var page =
-                                    new Simulation(iam, PolicySet.of(List.of(), null), null)
-                                            .results();
-                            return iam.paged(
-                                    SimulateCustomPolicyResponse.builder()
-                                            .evaluationResults(page.rows()),
-                                    page);
-                        })
-                .reads(
-                        SimulatePrincipalPolicyRequest.class,
-                        (iam, request) -> {
-                            // One state, as a user's groups must be read with the user.
-                            View state = iam.state();
-                            Resource<? extends PolicyHolder<?>> source =
-                                    holder(state, iam.account(), request.policySourceArn());
-                            var page =
-                                    new Simulation(
-                                                    iam,
-                                                    stored.of(state, iam.account(), source.model()),
-                                                    source)
-                                            .results();
-                            return iam.paged(
-                                    SimulatePrincipalPolicyResponse.builder()
-                                            .evaluationResults(page.rows()),
-                                    page);
-                        });
+                        (iam, _) ->
+                                new Simulation(iam, PolicySet.of(List.of(), null), null).results())
+                .rejects("OrderedOrganizationPolicyInputList", "ResourceHandlingOption");
+        var principal =
+                api.read(SimulatePrincipalPolicyRequest.class, (iam, _) -> ofPrincipal(iam, stored))
+                        .rejects("PolicyExclusionList", "ResourceHandlingOption");
+        for (ApiResource<?> each : List.of(USER, GROUP, ROLE)) {
+            principal.on(
+                    each,
+                    (_, request) ->
+                            Stream.ofNullable(request.policySourceArn())
+                                    .filter(each::isArn)
+                                    .toList());
+        }
     }
 
-    /** The user, group or role with an ARN, or null. */
-    static @Nullable Resource<? extends PolicyHolder<?>> findHolder(
-            View view, String account, String arn) {
+    private static SdkPojo ofPrincipal(IamCall iam, IamPolicies stored) {
+        // One state, as a user's groups must be read with the user.
+        Scope scope = iam.context().scope();
+        var source = holder(scope, iam.text("PolicySourceArn"));
+        PolicySet own = stored.of(scope.state(), iam.account(), source.model());
+        return new Simulation(iam, own, source).results();
+    }
+
+    /** The user, group or role with an ARN. */
+    private static Resource<? extends PolicyHolder<?>> holder(Scope scope, String arn) {
         for (PolicyHolders<?> holders : PolicyHolders.ALL) {
-            Resource<? extends PolicyHolder<?>> row =
-                    IamState.findByArn(view, holders.type(), account, arn);
-            if (row != null) {
+            Resource<? extends PolicyHolder<?>> row = holders.resource().find(scope, arn);
+            if (row != null && holders.resource().isArn(arn)) {
                 return row;
             }
         }
-        return null;
-    }
-
-    private static Resource<? extends PolicyHolder<?>> holder(IamCall iam, String arn) {
-        return holder(iam.state(), iam.account(), arn);
-    }
-
-    private static Resource<? extends PolicyHolder<?>> holder(
-            View view, String account, String arn) {
-        Resource<? extends PolicyHolder<?>> row = findHolder(view, account, arn);
-        if (row == null) {
-            throw IamErrors.noSuchEntity(
-                    "The user, group or role %s cannot be found.".formatted(arn));
-        }
-        return row;
+        throw IamErrors.noSuchEntity("The user, group or role %s cannot be found.".formatted(arn));
     }
 
     private static void validate(SdkPojo request) {
-        for (String member : request.sdkFieldNameToField().keySet()) {
-            Object value = Members.get(request, member);
-            if (!SUPPORTED.contains(member) && value != null && !value.equals(List.of())) {
-                throw IamErrors.invalid("Gantry does not support %s.".formatted(member));
-            }
-        }
-        if (Members.list(request, "PolicyInputList", String.class).stream()
+
+        if (RequestMembers.texts(request, "PolicyInputList").stream()
                         .mapToLong(String::length)
                         .sum()
                 > MAX_INPUT_CHARACTERS) {
-            throw IamErrors.invalid(
+            throw INVALID.apply(
                     "PolicyInputList can have at most %d characters in all."
                             .formatted(MAX_INPUT_CHARACTERS));
         }
-        if (Members.list(request, "PermissionsBoundaryPolicyInputList", String.class).size() > 1) {
-            throw IamErrors.invalid("A simulation can have only one permissions boundary.");
+        if (RequestMembers.texts(request, "PermissionsBoundaryPolicyInputList").size() > 1) {
+            throw INVALID.apply("A simulation can have only one permissions boundary.");
         }
     }
 
@@ -163,14 +131,14 @@ final class Simulation {
 
     private PolicySet withResourcePolicy(
             PolicySet others, @Nullable Resource<? extends Entity> caller) {
-        String json = Members.text(iam.request(), "ResourcePolicy");
+        String json = iam.optional("ResourcePolicy");
         if (json == null) {
             return others;
         }
         if (caller == null) {
-            throw IamErrors.invalid("A simulation with a ResourcePolicy needs a CallerArn.");
+            throw INVALID.apply("A simulation with a ResourcePolicy needs a CallerArn.");
         }
-        String owner = Members.text(iam.request(), "ResourceOwner");
+        String owner = iam.optional("ResourceOwner");
         boolean sameAccount = owner == null || owner.equals(IamState.arn(iam.account(), "root"));
         return others.withResource(
                 new PolicySet.ResourcePolicy(
@@ -185,7 +153,7 @@ final class Simulation {
         try {
             return PolicyDocument.parse(name, json, kind);
         } catch (MalformedPolicyException malformed) {
-            throw IamErrors.invalid(
+            throw INVALID.apply(
                     "%s has invalid content: %s".formatted(name, malformed.getMessage()));
         }
     }
@@ -206,10 +174,10 @@ final class Simulation {
 
     private Map<String, List<String>> requestedKeys() {
         var keys = new HashMap<String, List<String>>();
-        for (ContextEntry entry :
-                Members.list(iam.request(), "ContextEntries", ContextEntry.class)) {
+        for (SdkPojo each : RequestMembers.structures(iam.request(), "ContextEntries")) {
+            var entry = (ContextEntry) each;
             if (entry.contextKeyName() == null) {
-                throw IamErrors.invalid("Each context entry needs a ContextKeyName.");
+                throw INVALID.apply("Each context entry needs a ContextKeyName.");
             }
             keys.put(entry.contextKeyName(), entry.contextKeyValues());
         }
@@ -217,13 +185,13 @@ final class Simulation {
     }
 
     /** One result for each action and resource; only the requested page is evaluated. */
-    private Pages.Page<EvaluationResult> results() {
+    private SdkPojo results() {
         List<String> actions = texts("ActionNames");
         List<String> resources =
                 texts("ResourceArns").isEmpty()
                         ? List.of(Permission.ANY_RESOURCE)
                         : texts("ResourceArns");
-        Pages pages = iam.pages();
+        Pages pages = PAGING.of(iam.request());
         Integer last = pages.last(Integer::valueOf);
         long first = last == null ? 0 : Math.max(0, last + 1L);
         Pages.Page<Long> page =
@@ -231,19 +199,13 @@ final class Simulation {
                         LongStream.range(first, (long) actions.size() * resources.size()).boxed(),
                         index -> index);
         List<String> missing = missingKeys();
-        List<EvaluationResult> results =
-                page.rows().stream()
-                        .map(
-                                index ->
-                                        evaluate(
-                                                        actions.get(
-                                                                (int) (index / resources.size())),
-                                                        resources.get(
-                                                                (int) (index % resources.size())))
-                                                .missingContextValues(missing)
-                                                .build())
-                        .toList();
-        return new Pages.Page<>(results, page.nextToken());
+        return iam.list(
+                page,
+                index -> {
+                    String action = actions.get((int) (index / resources.size()));
+                    String resource = resources.get((int) (index % resources.size()));
+                    return evaluate(action, resource).missingContextValues(missing).build();
+                });
     }
 
     private EvaluationResult.Builder evaluate(String action, String resource) {
@@ -300,6 +262,6 @@ final class Simulation {
     }
 
     private List<String> texts(String member) {
-        return Members.list(iam.request(), member, String.class);
+        return RequestMembers.texts(iam.request(), member);
     }
 }

@@ -1,5 +1,7 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.USER;
+
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.InstallationIdentity;
@@ -14,12 +16,9 @@ import software.amazon.awssdk.services.iam.model.AccessKeyMetadata;
 import software.amazon.awssdk.services.iam.model.CreateAccessKeyRequest;
 import software.amazon.awssdk.services.iam.model.CreateAccessKeyResponse;
 import software.amazon.awssdk.services.iam.model.DeleteAccessKeyRequest;
-import software.amazon.awssdk.services.iam.model.DeleteAccessKeyResponse;
 import software.amazon.awssdk.services.iam.model.ListAccessKeysRequest;
-import software.amazon.awssdk.services.iam.model.ListAccessKeysResponse;
 import software.amazon.awssdk.services.iam.model.StatusType;
 import software.amazon.awssdk.services.iam.model.UpdateAccessKeyRequest;
-import software.amazon.awssdk.services.iam.model.UpdateAccessKeyResponse;
 
 /** Serves access keys, the only credentials that a user can have. */
 final class UserCredentials {
@@ -28,26 +27,23 @@ final class UserCredentials {
 
     private UserCredentials() {}
 
-    static void serve(IamOperations operations) {
-        operations
-                .writes(CreateAccessKeyRequest.class, UserCredentials::create)
-                .reads(ListAccessKeysRequest.class, UserCredentials::list)
-                .writes(UpdateAccessKeyRequest.class, UserCredentials::update)
-                .writes(
-                        DeleteAccessKeyRequest.class,
-                        (iam, request) -> {
-                            iam.context()
-                                    .commit(
-                                            new UserKeys.Delete(
-                                                    request.accessKeyId(),
-                                                    Users.namedOrCaller(iam, request.userName())
-                                                            .id()));
-                            return DeleteAccessKeyResponse.builder().build();
-                        });
+    static void declare(IamOperations api) {
+        api.write(CreateAccessKeyRequest.class, UserCredentials::create)
+                .on(USER, Users::nameOrCaller);
+        api.read(ListAccessKeysRequest.class, UserCredentials::list).on(USER, Users::nameOrCaller);
+        api.writeVoid(UpdateAccessKeyRequest.class, UserCredentials::update)
+                .on(USER, Users::nameOrCaller);
+        api.writeVoid(DeleteAccessKeyRequest.class, UserCredentials::delete)
+                .on(USER, Users::nameOrCaller);
     }
 
-    private static CreateAccessKeyResponse create(IamCall iam, CreateAccessKeyRequest request) {
-        Resource<IamUser> user = Users.namedOrCaller(iam, request.userName());
+    private static void delete(IamCall iam, DeleteAccessKeyRequest request) {
+        String user = Users.namedOrCaller(iam).id();
+        iam.context().commit(new UserKeys.Delete(request.accessKeyId(), user));
+    }
+
+    private static SdkPojo create(IamCall iam, CreateAccessKeyRequest request) {
+        Resource<IamUser> user = Users.namedOrCaller(iam);
         var create = new UserKeys.Create(generate(iam), iam.account(), user.id());
         String id = ((UserKeys.Created) iam.context().commit(create)).id();
         UserKey row = UserKeys.find(iam.state(), user.id(), id);
@@ -74,22 +70,20 @@ final class UserCredentials {
     }
 
     private static SdkPojo list(IamCall iam, ListAccessKeysRequest request) {
-        Resource<IamUser> user = Users.namedOrCaller(iam, request.userName());
-        var page =
-                iam.page(
-                        UserKeys.of(iam.state(), user.id()).stream(),
-                        row -> row.key().id(),
-                        row ->
-                                AccessKeyMetadata.builder()
-                                        .userName(user.model().name())
-                                        .accessKeyId(row.key().id())
-                                        .status(status(row))
-                                        .createDate(Instant.ofEpochMilli(row.createdAtMillis()))
-                                        .build());
-        return iam.paged(ListAccessKeysResponse.builder().accessKeyMetadata(page.rows()), page);
+        Resource<IamUser> user = Users.namedOrCaller(iam);
+        return iam.list(
+                UserKeys.of(iam.state(), user.id()).stream(),
+                row -> row.key().id(),
+                row ->
+                        AccessKeyMetadata.builder()
+                                .userName(user.model().name())
+                                .accessKeyId(row.key().id())
+                                .status(status(row))
+                                .createDate(Instant.ofEpochMilli(row.createdAtMillis()))
+                                .build());
     }
 
-    private static UpdateAccessKeyResponse update(IamCall iam, UpdateAccessKeyRequest request) {
+    private static void update(IamCall iam, UpdateAccessKeyRequest request) {
         boolean active = request.status() == StatusType.ACTIVE;
         if (!active && request.status() != StatusType.INACTIVE) {
             throw IamErrors.validation("Status must be Active or Inactive.");
@@ -97,10 +91,7 @@ final class UserCredentials {
         iam.context()
                 .commit(
                         new UserKeys.SetActive(
-                                request.accessKeyId(),
-                                Users.namedOrCaller(iam, request.userName()).id(),
-                                active));
-        return UpdateAccessKeyResponse.builder().build();
+                                request.accessKeyId(), Users.namedOrCaller(iam).id(), active));
     }
 
     private static StatusType status(UserKey row) {

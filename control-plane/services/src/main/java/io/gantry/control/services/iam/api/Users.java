@@ -1,5 +1,12 @@
 package io.gantry.control.services.iam.api;
 
+import static io.gantry.control.services.iam.api.IamResources.USER;
+import static io.gantry.control.services.iam.api.IamResources.moved;
+import static io.gantry.control.services.iam.api.IamResources.named;
+import static io.gantry.control.services.iam.api.PolicyHolders.USERS;
+
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.iam.core.IamState;
 import io.gantry.control.services.iam.core.IamUser;
@@ -7,69 +14,75 @@ import io.gantry.control.services.iam.core.UserKey;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.iam.model.AttachUserPolicyRequest;
 import software.amazon.awssdk.services.iam.model.CreateUserRequest;
 import software.amazon.awssdk.services.iam.model.CreateUserResponse;
+import software.amazon.awssdk.services.iam.model.DeleteUserPermissionsBoundaryRequest;
+import software.amazon.awssdk.services.iam.model.DeleteUserPolicyRequest;
 import software.amazon.awssdk.services.iam.model.DeleteUserRequest;
-import software.amazon.awssdk.services.iam.model.DeleteUserResponse;
+import software.amazon.awssdk.services.iam.model.DetachUserPolicyRequest;
+import software.amazon.awssdk.services.iam.model.GetUserPolicyRequest;
 import software.amazon.awssdk.services.iam.model.GetUserRequest;
 import software.amazon.awssdk.services.iam.model.GetUserResponse;
+import software.amazon.awssdk.services.iam.model.ListAttachedUserPoliciesRequest;
+import software.amazon.awssdk.services.iam.model.ListUserPoliciesRequest;
+import software.amazon.awssdk.services.iam.model.ListUserTagsRequest;
 import software.amazon.awssdk.services.iam.model.ListUsersRequest;
-import software.amazon.awssdk.services.iam.model.ListUsersResponse;
+import software.amazon.awssdk.services.iam.model.PutUserPermissionsBoundaryRequest;
+import software.amazon.awssdk.services.iam.model.PutUserPolicyRequest;
+import software.amazon.awssdk.services.iam.model.TagUserRequest;
+import software.amazon.awssdk.services.iam.model.UntagUserRequest;
 import software.amazon.awssdk.services.iam.model.UpdateUserRequest;
-import software.amazon.awssdk.services.iam.model.UpdateUserResponse;
 import software.amazon.awssdk.services.iam.model.User;
 
 /** Serves users. */
 final class Users {
     private Users() {}
 
-    static void serve(IamOperations operations) {
-        operations
-                .writes(CreateUserRequest.class, Users::create)
-                .reads(
-                        GetUserRequest.class,
-                        (iam, request) ->
-                                GetUserResponse.builder()
-                                        .user(get(iam, request.userName()))
-                                        .build())
-                .reads(
-                        ListUsersRequest.class,
-                        (iam, request) -> {
-                            var page =
-                                    iam.page(
-                                            iam.under(IamState.USERS, request.pathPrefix()),
-                                            Resource::id,
-                                            row -> summary(iam, row));
-                            return iam.paged(ListUsersResponse.builder().users(page.rows()), page);
-                        })
-                .writes(UpdateUserRequest.class, Users::update)
-                .writes(
-                        DeleteUserRequest.class,
-                        (iam, request) -> {
-                            PolicyHolders.USERS.delete(iam, request.userName());
-                            return DeleteUserResponse.builder().build();
-                        });
+    static void declare(IamOperations api) {
+        api.write(CreateUserRequest.class, Users::create).creates(USER, named("UserName"));
+        api.read(ListUsersRequest.class, Users::list);
+        api.writeVoid(DeleteUserRequest.class, USERS::delete).on(USER);
+        api.writeVoid(PutUserPolicyRequest.class, USERS::putInline).on(USER);
+        api.writeVoid(DeleteUserPolicyRequest.class, USERS::deleteInline).on(USER);
+        api.read(GetUserPolicyRequest.class, USERS::getInline).on(USER);
+        api.read(ListUserPoliciesRequest.class, USERS::listInline).on(USER);
+        api.writeVoid(AttachUserPolicyRequest.class, USERS::attach).on(USER);
+        api.writeVoid(DetachUserPolicyRequest.class, USERS::detach).on(USER);
+        api.read(ListAttachedUserPoliciesRequest.class, USERS::listAttached).on(USER);
+        api.writeVoid(PutUserPermissionsBoundaryRequest.class, USERS::setBoundary).on(USER);
+        api.writeVoid(DeleteUserPermissionsBoundaryRequest.class, USERS::setBoundary).on(USER);
+        api.writeVoid(UpdateUserRequest.class, Users::update)
+                .on(USER)
+                .permissions(moved(USER, "UserName"))
+                .restricts("NewUserName", "the current name");
+        api.read(GetUserRequest.class, Users::get).on(USER, Users::nameOrCaller);
+        api.tags(TagUserRequest.class, UntagUserRequest.class, ListUserTagsRequest.class, USER);
+    }
+
+    private static SdkPojo list(IamCall iam, ListUsersRequest request) {
+        return iam.list(iam.under(IamState.USERS, request.pathPrefix()), Users::summary);
     }
 
     /** The user of a request that may omit the name to mean the caller. */
-    static Resource<IamUser> namedOrCaller(IamCall iam, @Nullable String name) {
-        if (name != null) {
-            return iam.get(IamState.USERS, name);
-        }
-        UserKey key = callerKey(iam);
-        if (key == null) {
+    static Resource<IamUser> namedOrCaller(IamCall iam) {
+        Scope scope = iam.context().scope();
+        List<String> names = nameOrCaller(scope, iam.request());
+        if (names.isEmpty()) {
             throw IamErrors.validation(
                     "Must specify userName when calling with non-User credentials");
         }
-        return iam.get(IamState.USERS, key.user());
+        return USER.get(scope, names.getFirst());
     }
 
-    private static @Nullable UserKey callerKey(IamCall iam) {
-        return iam.state().get(IamState.ACCESS_KEYS, iam.context().caller().identity().accessKey());
+    static List<String> nameOrCaller(Scope scope, SdkPojo request) {
+        List<String> names = RequestMembers.texts(request, "UserName");
+        UserKey key = scope.root().get(IamState.ACCESS_KEYS, scope.accessKey());
+        return names.isEmpty() && key != null ? List.of(key.user()) : names;
     }
 
-    private static CreateUserResponse create(IamCall iam, CreateUserRequest request) {
+    private static SdkPojo create(IamCall iam, CreateUserRequest request) {
         var user =
                 new IamUser(
                         request.userName(),
@@ -82,29 +95,25 @@ final class Users {
                 .build();
     }
 
-    private static User get(IamCall iam, @Nullable String name) {
-        if (name == null
-                && callerKey(iam) == null
+    private static SdkPojo get(IamCall iam, GetUserRequest request) {
+        var response = GetUserResponse.builder();
+        if (nameOrCaller(iam.context().scope(), request).isEmpty()
                 && iam.context().caller().identity().role() == null) {
-            return User.builder()
-                    .userId(iam.account())
-                    .arn(IamState.arn(iam.account(), "root"))
-                    .build();
+            String arn = IamState.arn(iam.account(), "root");
+            return response.user(root -> root.userId(iam.account()).arn(arn)).build();
         }
-        return describe(iam, namedOrCaller(iam, name));
+        return response.user(describe(iam, namedOrCaller(iam))).build();
     }
 
-    private static UpdateUserResponse update(IamCall iam, UpdateUserRequest request) {
+    private static void update(IamCall iam, UpdateUserRequest request) {
         iam.update(
-                IamState.USERS,
-                request.userName(),
+                USER,
                 user -> {
                     IamErrors.requireSameName(user, request.newUserName());
                     String path = Objects.requireNonNullElse(request.newPath(), user.path());
                     return new IamUser(
                             user.name(), path, user.uniqueId(), user.policies(), user.groups());
                 });
-        return UpdateUserResponse.builder().build();
     }
 
     /** As in listings: without tags and boundary. */
@@ -122,7 +131,7 @@ final class Users {
     private static User describe(IamCall iam, Resource<IamUser> row) {
         return summary(iam, row).toBuilder()
                 .permissionsBoundary(PolicyHolders.describeBoundary(row.model()))
-                .tags(IamTags.describe(row))
+                .tags(IamResources.tagsOf(row))
                 .build();
     }
 }
