@@ -36,8 +36,11 @@ class LogGroupsTest {
         assertThatThrownBy(
                         () ->
                                 logs.listTagsForResource(
-                                        r -> r.resourceArn(ARN.replace("1234", "9999"))))
+                                        r -> r.resourceArn(ARN.replace("us-east-1", "eu-west-1"))))
                 .isInstanceOf(ResourceNotFoundException.class);
+        String foreign = ARN.replace("1234", "9999");
+        assertThat(logs.listTagsForResource(r -> r.resourceArn(foreign)).tags())
+                .isEqualTo(Map.of("b", "2"));
         logs.putRetentionPolicy(r -> r.logGroupName("g").retentionInDays(7));
         assertThatThrownBy(
                         () -> logs.putRetentionPolicy(r -> r.logGroupName("g").retentionInDays(2)))
