@@ -63,7 +63,8 @@ public final class SdkModels {
                                                             "Value",
                                                             each.getValue())))
                             .toList();
-            case List<?> keys when tag != null ->
+            case List<?> keys
+                    when tag != null && keys.stream().allMatch(String.class::isInstance) ->
                     keys.stream().map(key -> build(tag.get(), Map.of("Key", key))).toList();
             case List<?> list -> list;
             default -> List.of(value);

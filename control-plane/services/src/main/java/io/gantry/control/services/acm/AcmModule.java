@@ -3,16 +3,13 @@ package io.gantry.control.services.acm;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.resource.Reference;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.tls.NodeTls;
-import io.gantry.control.services.acm.api.CertificatePermissions;
 import io.gantry.control.services.acm.api.CertificateReads;
-import io.gantry.control.services.acm.api.CertificateTags;
 import io.gantry.control.services.acm.api.CertificateWrites;
 import io.gantry.control.services.acm.controller.RenewalLoop;
 import io.gantry.control.services.acm.core.AcmState;
@@ -30,17 +27,11 @@ public record AcmModule(NodeContext node, NodeTls tls) implements ServiceModule 
                     "import it again, renew it or delete it");
 
     @Override
-    public List<Api> apis() {
-        var operations = new Operations(node, Api.json("acm", "CertificateManager"));
-        new CertificateWrites(tls).serve(operations);
-        CertificateReads.serve(operations);
-        CertificateTags.serve(operations);
-        return List.of(operations.api());
-    }
-
-    @Override
-    public Permissions permissions() {
-        return CertificatePermissions.declare();
+    public List<ServiceApi> services() {
+        var service = ServiceApi.regional(node, Api.json("acm", "CertificateManager"));
+        new CertificateWrites(tls).declare(service);
+        CertificateReads.declare(service);
+        return List.of(service);
     }
 
     @Override

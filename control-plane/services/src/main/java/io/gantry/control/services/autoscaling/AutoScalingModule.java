@@ -3,16 +3,15 @@ package io.gantry.control.services.autoscaling;
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Permissions;
 import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.autoscaling.api.GroupPermissions;
 import io.gantry.control.services.autoscaling.api.GroupReads;
 import io.gantry.control.services.autoscaling.api.GroupTags;
 import io.gantry.control.services.autoscaling.api.GroupWrites;
+import io.gantry.control.services.autoscaling.api.Groups;
 import io.gantry.control.services.autoscaling.api.MachineWrites;
 import io.gantry.control.services.autoscaling.controller.GroupController;
 import io.gantry.control.services.autoscaling.controller.MachineProvider;
@@ -34,24 +33,18 @@ public record AutoScalingModule(
                     "raise max-machines, or check that the provider terminates machines");
 
     @Override
-    public List<Api> apis() {
-        var operations =
-                new Operations(
-                        node,
-                        Api.query(
-                                "autoscaling",
-                                "2011-01-01",
-                                "http://autoscaling.amazonaws.com/doc/2011-01-01/"));
-        GroupWrites.serve(operations);
-        GroupReads.serve(operations);
-        GroupTags.serve(operations);
-        MachineWrites.serve(operations);
-        return List.of(operations.api());
-    }
-
-    @Override
-    public Permissions permissions() {
-        return GroupPermissions.declare();
+    public List<ServiceApi> services() {
+        var protocol =
+                Api.query(
+                        "autoscaling",
+                        "2011-01-01",
+                        "http://autoscaling.amazonaws.com/doc/2011-01-01/");
+        var service = ServiceApi.regional(node, protocol).rejectsWith(Groups.INVALID);
+        GroupWrites.declare(service);
+        GroupReads.declare(service);
+        GroupTags.declare(service);
+        MachineWrites.declare(service);
+        return List.of(service);
     }
 
     @Override

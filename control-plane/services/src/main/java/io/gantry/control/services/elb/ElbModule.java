@@ -1,13 +1,11 @@
 package io.gantry.control.services.elb;
 
-import io.gantry.common.wire.Api;
 import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.NodeContext;
-import io.gantry.control.aws.Permissions;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.elb.api.ElbOperations;
-import io.gantry.control.services.elb.api.ElbPermissions;
 import io.gantry.control.services.elb.api.PublishedPorts;
 import io.gantry.control.services.elb.core.BalancerAddresses;
 import java.util.List;
@@ -25,13 +23,8 @@ public record ElbModule(NodeContext node, PublishedPorts ports, @Nullable String
                     "delete a load balancer or widen the range");
 
     @Override
-    public List<Api> apis() {
-        return List.of(ElbOperations.api(node, ports, dnsDomain));
-    }
-
-    @Override
-    public Permissions permissions() {
-        return ElbPermissions.declare();
+    public List<ServiceApi> services() {
+        return List.of(ElbOperations.declare(node, ports, dnsDomain));
     }
 
     @Override

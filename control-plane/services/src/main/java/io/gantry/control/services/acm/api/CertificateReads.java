@@ -2,10 +2,12 @@ package io.gantry.control.services.acm.api;
 
 import static io.gantry.control.services.acm.core.AcmState.CERTIFICATES;
 
-import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Pages;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.Paging;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.kernel.resource.Reference;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
@@ -15,6 +17,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.acm.model.CertificateDetail;
 import software.amazon.awssdk.services.acm.model.CertificateStatus;
 import software.amazon.awssdk.services.acm.model.CertificateSummary;
@@ -30,24 +33,33 @@ import software.amazon.awssdk.services.acm.model.SortOrder;
 
 /** Describes and lists certificates. No operation returns a private key. */
 public final class CertificateReads {
-    private static final int MAX_PAGE_SIZE = 1_000;
+    static final ApiResource<StoredCertificate> CERTIFICATE =
+            ApiResource.of(CERTIFICATES, "acm:certificate", "certificate/")
+                    .namedBy("CertificateArn")
+                    .resolvedBy((scope, arn) -> CERTIFICATES.find(scope.state(), arn), Resource::id)
+                    .tags(
+                            new TagRules(
+                                            "acm:AddTagsToCertificate",
+                                            new ErrorType("InvalidTagException"))
+                                    .tooMany(new ErrorType("TooManyTagsException")));
+
+    private static final ErrorType INVALID = new ErrorType("InvalidArgsException");
+    private static final Paging PAGING = new Paging(1_000, INVALID);
 
     private CertificateReads() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .reads(
-                        DescribeCertificateRequest.class,
-                        (context, request) ->
-                                DescribeCertificateResponse.builder()
-                                        .certificate(
-                                                described(
-                                                        context,
-                                                        context.resources(CERTIFICATES)
-                                                                .get(request.certificateArn())))
-                                        .build())
-                .reads(GetCertificateRequest.class, CertificateReads::get)
-                .reads(ListCertificatesRequest.class, CertificateReads::list);
+    public static void declare(ServiceApi service) {
+        service.read(DescribeCertificateRequest.class, CertificateReads::describe).on(CERTIFICATE);
+        service.read(GetCertificateRequest.class, CertificateReads::get).on(CERTIFICATE);
+        service.read(ListCertificatesRequest.class, CertificateReads::list)
+                .restricts("Includes", "keyTypes")
+                .rejectsInHandler("CertificateKeyPairOrigins");
+    }
+
+    private static SdkPojo describe(RequestContext context, DescribeCertificateRequest request) {
+        return DescribeCertificateResponse.builder()
+                .certificate(described(context, CERTIFICATE.get(context, request)))
+                .build();
     }
 
     private static CertificateDetail described(
@@ -78,8 +90,7 @@ public final class CertificateReads {
 
     private static GetCertificateResponse get(
             RequestContext context, GetCertificateRequest request) {
-        StoredCertificate stored =
-                context.resources(CERTIFICATES).get(request.certificateArn()).model();
+        StoredCertificate stored = CERTIFICATE.get(context, request).model();
         return GetCertificateResponse.builder()
                 .certificate(stored.certificate())
                 .certificateChain(stored.chain().isEmpty() ? null : stored.chain())
@@ -95,7 +106,7 @@ public final class CertificateReads {
                 || filters.exportOption() != null
                 || filters.managedBy() != null
                 || !request.certificateKeyPairOrigins().isEmpty()) {
-            throw invalid("Gantry filters certificates only by status and key type.");
+            throw INVALID.apply("Gantry filters certificates only by status and key type.");
         }
         List<String> statuses = request.certificateStatusesAsStrings();
         List<String> keyTypes = filters.keyTypesAsStrings();
@@ -107,44 +118,20 @@ public final class CertificateReads {
                 each ->
                         "%019d %s"
                                 .formatted(each.createdAt().toEpochMilli(), each.certificateArn());
-        Pages pages =
-                Pages.of(
-                        CertificateReads::invalid,
-                        MAX_PAGE_SIZE,
-                        MAX_PAGE_SIZE,
-                        request.maxItems(),
-                        request.nextToken(),
-                        List.of(statuses, keyTypes, String.valueOf(request.sortOrder())));
-        String last = pages.last(Function.identity());
-        var page =
-                pages.cut(
-                        context.resources(CERTIFICATES)
-                                .list("")
-                                .map(row -> described(context, row))
-                                .filter(
-                                        each ->
-                                                statuses.isEmpty()
-                                                        || statuses.contains(each.statusAsString()))
-                                .filter(
-                                        each ->
-                                                keyTypes.isEmpty()
-                                                        || keyTypes.contains(
-                                                                each.keyAlgorithmAsString()))
-                                .filter(
-                                        each ->
-                                                last == null
-                                                        || order.compare(key.apply(each), last) > 0)
-                                .sorted(Comparator.comparing(key, order)),
-                        key);
+        var rows =
+                CERTIFICATE
+                        .list(context.scope())
+                        .map(row -> described(context, row))
+                        .filter(it -> statuses.isEmpty() || statuses.contains(it.statusAsString()))
+                        .filter(
+                                it ->
+                                        keyTypes.isEmpty()
+                                                || keyTypes.contains(it.keyAlgorithmAsString()));
+        var page = PAGING.page(request, rows, key, order);
         return ListCertificatesResponse.builder()
-                .certificateSummaryList(
-                        page.rows().stream().map(CertificateReads::summary).toList())
+                .certificateSummaryList(page.map(CertificateReads::summary))
                 .nextToken(page.nextToken())
                 .build();
-    }
-
-    private static RuntimeException invalid(String message) {
-        return AwsErrors.of("InvalidArgsException", message);
     }
 
     private static CertificateSummary summary(CertificateDetail detail) {

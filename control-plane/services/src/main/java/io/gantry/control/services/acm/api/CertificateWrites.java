@@ -1,11 +1,13 @@
 package io.gantry.control.services.acm.api;
 
+import static io.gantry.control.services.acm.api.CertificateReads.CERTIFICATE;
 import static io.gantry.control.services.acm.api.KeyMaterial.invalid;
 import static io.gantry.control.services.acm.core.AcmState.CERTIFICATES;
 
 import io.gantry.control.aws.EncryptedResources;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.NodeTls;
@@ -17,27 +19,27 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.acm.model.AddTagsToCertificateRequest;
 import software.amazon.awssdk.services.acm.model.CertificateDetail;
 import software.amazon.awssdk.services.acm.model.CertificateExport;
 import software.amazon.awssdk.services.acm.model.CertificateType;
 import software.amazon.awssdk.services.acm.model.DeleteCertificateRequest;
-import software.amazon.awssdk.services.acm.model.DeleteCertificateResponse;
 import software.amazon.awssdk.services.acm.model.DomainStatus;
 import software.amazon.awssdk.services.acm.model.DomainValidation;
 import software.amazon.awssdk.services.acm.model.ImportCertificateRequest;
 import software.amazon.awssdk.services.acm.model.ImportCertificateResponse;
 import software.amazon.awssdk.services.acm.model.KeyAlgorithm;
+import software.amazon.awssdk.services.acm.model.ListTagsForCertificateRequest;
 import software.amazon.awssdk.services.acm.model.RecordType;
+import software.amazon.awssdk.services.acm.model.RemoveTagsFromCertificateRequest;
 import software.amazon.awssdk.services.acm.model.RenewCertificateRequest;
-import software.amazon.awssdk.services.acm.model.RenewCertificateResponse;
 import software.amazon.awssdk.services.acm.model.RenewalStatus;
 import software.amazon.awssdk.services.acm.model.RenewalSummary;
 import software.amazon.awssdk.services.acm.model.RequestCertificateRequest;
 import software.amazon.awssdk.services.acm.model.RequestCertificateResponse;
 import software.amazon.awssdk.services.acm.model.ResourceRecord;
-import software.amazon.awssdk.services.acm.model.Tag;
 import software.amazon.awssdk.services.acm.model.ValidationMethod;
 
 /** Imports, issues, renews and deletes certificates. */
@@ -55,13 +57,32 @@ public final class CertificateWrites {
         this.tls = tls;
     }
 
-    public void serve(Operations operations) {
-        operations
-                .writesUnhashed(
-                        ImportCertificateRequest.class, CertificateWrites::importCertificate)
-                .writes(RequestCertificateRequest.class, this::request)
-                .writes(RenewCertificateRequest.class, this::renew)
-                .writes(DeleteCertificateRequest.class, CertificateWrites::delete);
+    public void declare(ServiceApi service) {
+        service.write(ImportCertificateRequest.class, CertificateWrites::importCertificate)
+                .creates(CERTIFICATE)
+                .sensitive();
+        service.write(RequestCertificateRequest.class, this::request)
+                .creates(CERTIFICATE)
+                .condition("acm:DomainNames", CertificateWrites::domainNames)
+                .rejects("CertificateAuthorityArn", "ManagedBy")
+                .restricts("KeyAlgorithm", "EC_prime256v1")
+                .restricts("Options.Export", "DISABLED")
+                .withoutEffect("ValidationMethod", "DomainValidationOptions", "Options");
+        service.writeVoid(RenewCertificateRequest.class, this::renew).on(CERTIFICATE);
+        service.writeVoid(DeleteCertificateRequest.class, CertificateWrites::delete)
+                .on(CERTIFICATE);
+        service.tagOperations(
+                AddTagsToCertificateRequest.class,
+                RemoveTagsFromCertificateRequest.class,
+                ListTagsForCertificateRequest.class,
+                CERTIFICATE);
+    }
+
+    private static List<String> domainNames(RequestCertificateRequest request) {
+        return RequestMembers.texts(request, "DomainName", "SubjectAlternativeNames").stream()
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .distinct()
+                .toList();
     }
 
     private static EncryptedResources<StoredCertificate> store(RequestContext context) {
@@ -87,11 +108,14 @@ public final class CertificateWrites {
     }
 
     private static String create(
-            RequestContext context, KeyMaterial material, StoredCertificate model, List<Tag> tags) {
-        String arn = context.arn("acm", "certificate/" + context.node().ids().uuid());
+            RequestContext context,
+            KeyMaterial material,
+            StoredCertificate model,
+            SdkPojo request) {
+        String arn = CERTIFICATE.arn(context.region(), context.node().ids().uuid().toString());
         return store(context)
                 .put(
-                        () -> Resource.of(arn, model).withTags(CertificateTags.toMap(tags)),
+                        () -> Resource.of(arn, model).withTags(RequestMembers.tags(request)),
                         material.keyPem())
                 .id();
     }
@@ -120,33 +144,24 @@ public final class CertificateWrites {
         String arn = request.certificateArn();
         if (arn == null) {
             return ImportCertificateResponse.builder()
-                    .certificateArn(create(context, material, model, request.tags()))
+                    .certificateArn(create(context, material, model, request))
                     .build();
         }
         if (!request.tags().isEmpty()) {
             throw invalid("Tagging is not permitted on re-import.");
         }
-        if (context.resources(CERTIFICATES).get(arn).model().detail().type()
-                != CertificateType.IMPORTED) {
+        if (CERTIFICATE.get(context, request).model().detail().type() != CertificateType.IMPORTED) {
             throw invalid("Only an imported certificate can be imported again.");
         }
         store(context)
-                .put(
-                        () -> context.resources(CERTIFICATES).get(arn).withModel(model),
-                        material.keyPem());
+                .put(() -> CERTIFICATE.get(context, request).withModel(model), material.keyPem());
         return ImportCertificateResponse.builder().certificateArn(arn).build();
     }
 
     private RequestCertificateResponse request(
             RequestContext context, RequestCertificateRequest request) {
         validate(request);
-        List<String> names =
-                Stream.concat(
-                                Stream.of(request.domainName()),
-                                request.subjectAlternativeNames().stream())
-                        .map(name -> name.toLowerCase(Locale.ROOT))
-                        .distinct()
-                        .toList();
+        List<String> names = domainNames(request);
         String token = request.idempotencyToken();
         long sinceMillis = now(context).minus(TOKEN_LIFETIME).toEpochMilli();
         String arn =
@@ -176,20 +191,13 @@ public final class CertificateWrites {
                                             .toList())
                             .options(request.options())
                             .build();
-            arn =
-                    create(
-                            context,
-                            material,
-                            stored(context, material, detail, token),
-                            request.tags());
+            arn = create(context, material, stored(context, material, detail, token), request);
         }
         return RequestCertificateResponse.builder().certificateArn(arn).build();
     }
 
     private static void validate(RequestCertificateRequest request) {
-        if (request.certificateAuthorityArn() != null || request.managedBy() != null) {
-            throw invalid("Gantry does not support CertificateAuthorityArn or ManagedBy.");
-        }
+
         if (request.options() != null && request.options().export() == CertificateExport.ENABLED) {
             throw invalid("Gantry does not support exportable certificates.");
         }
@@ -266,10 +274,8 @@ public final class CertificateWrites {
                 .issuedAt(now(context));
     }
 
-    private RenewCertificateResponse renew(
-            RequestContext context, RenewCertificateRequest request) {
-        String arn = request.certificateArn();
-        CertificateDetail old = context.resources(CERTIFICATES).get(arn).model().detail();
+    private void renew(RequestContext context, RenewCertificateRequest request) {
+        CertificateDetail old = CERTIFICATE.get(context, request).model().detail();
         if (old.type() == CertificateType.IMPORTED) {
             throw invalid("An imported certificate is renewed by importing it again.");
         }
@@ -287,15 +293,10 @@ public final class CertificateWrites {
                         .build();
         StoredCertificate model = stored(context, material, detail, null);
         store(context)
-                .put(
-                        () -> context.resources(CERTIFICATES).get(arn).withModel(model),
-                        material.keyPem());
-        return RenewCertificateResponse.builder().build();
+                .put(() -> CERTIFICATE.get(context, request).withModel(model), material.keyPem());
     }
 
-    private static DeleteCertificateResponse delete(
-            RequestContext context, DeleteCertificateRequest request) {
+    private static void delete(RequestContext context, DeleteCertificateRequest request) {
         store(context).delete(request.certificateArn());
-        return DeleteCertificateResponse.builder().build();
     }
 }

@@ -1,24 +1,24 @@
 package io.gantry.control.services.autoscaling.api;
 
+import static io.gantry.control.services.autoscaling.api.Groups.INVALID;
 import static io.gantry.control.services.autoscaling.core.AutoScalingState.GROUPS;
 
-import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.Operations;
-import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
-import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.Paging;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.Machine;
+import io.gantry.control.services.autoscaling.core.StoredGroup;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDetails;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsResponse;
@@ -37,85 +37,52 @@ import software.amazon.awssdk.services.autoscaling.model.TagDescription;
 public final class GroupReads {
     static final int MAX_INSTANCE_IDS = 50;
 
-    private static final int MAX_PAGE = 100;
+    private static final Paging PAGING =
+            new Paging(50, 100, new ErrorType("InvalidNextToken"), INVALID);
 
     private GroupReads() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .reads(DescribeAutoScalingGroupsRequest.class, GroupReads::groups)
-                .reads(DescribeAutoScalingInstancesRequest.class, GroupReads::instances)
-                .reads(DescribeScalingActivitiesRequest.class, GroupReads::activities)
-                .reads(DescribeTagsRequest.class, GroupReads::tags);
-    }
-
-    private static <T> Pages.Page<T> page(
-            @Nullable Integer maxRecords,
-            @Nullable String token,
-            Stream<T> rows,
-            Function<T, String> key) {
-        var pages =
-                Pages.of(
-                        message ->
-                                AwsErrors.of(
-                                        token == null ? "ValidationError" : "InvalidNextToken",
-                                        message),
-                        MAX_PAGE / 2,
-                        MAX_PAGE,
-                        maxRecords,
-                        token,
-                        List.of());
-        String last = pages.last(text -> text);
-        return pages.cut(
-                rows.filter(row -> last == null || key.apply(row).compareTo(last) > 0)
-                        .sorted(Comparator.comparing(key)),
-                key);
+    public static void declare(ServiceApi service) {
+        service.read(DescribeAutoScalingGroupsRequest.class, GroupReads::groups)
+                .withoutEffect("IncludeInstances");
+        service.read(DescribeAutoScalingInstancesRequest.class, GroupReads::instances);
+        service.read(DescribeScalingActivitiesRequest.class, GroupReads::activities)
+                .rejects("Filters")
+                .withoutEffect("IncludeDeletedGroups");
+        service.read(DescribeTagsRequest.class, GroupReads::tags);
     }
 
     private static boolean includes(List<String> wanted, String value) {
         return wanted.isEmpty() || wanted.contains(value);
     }
 
-    private static DescribeAutoScalingGroupsResponse groups(
+    private static SdkPojo groups(
             RequestContext context, DescribeAutoScalingGroupsRequest request) {
-        List<Predicate<TagDescription>> filters =
-                request.filters().stream().map(GroupReads::compile).toList();
-        var page =
-                page(
-                        request.maxRecords(),
-                        request.nextToken(),
-                        context.resources(GROUPS)
-                                .list("")
-                                .filter(
-                                        row ->
-                                                includes(request.autoScalingGroupNames(), row.id())
-                                                        && filters.stream()
-                                                                .allMatch(
-                                                                        filter ->
-                                                                                row
-                                                                                        .model()
-                                                                                        .spec()
-                                                                                        .tags()
-                                                                                        .stream()
-                                                                                        .anyMatch(
-                                                                                                filter))),
-                        Resource::id);
+        var filters = request.filters().stream().map(GroupReads::compile).toList();
+        Predicate<List<TagDescription>> matches =
+                tags -> filters.stream().allMatch(filter -> tags.stream().anyMatch(filter));
+        var rows =
+                GROUPS.list(context.state(), "")
+                        .filter(row -> includes(request.autoScalingGroupNames(), row.id()))
+                        .filter(row -> matches.test(row.model().spec().tags()));
+        var page = PAGING.page(request, rows);
         return DescribeAutoScalingGroupsResponse.builder()
-                .autoScalingGroups(
-                        page.rows().stream()
-                                .map(
-                                        row ->
-                                                row.model().spec().toBuilder()
-                                                        .createdTime(
-                                                                Instant.ofEpochMilli(
-                                                                        row.createdAtMillis()))
-                                                        .instances(
-                                                                row.model().machines().stream()
-                                                                        .map(GroupReads::instance)
-                                                                        .toList())
-                                                        .build())
-                                .toList())
+                .autoScalingGroups(page.map(GroupReads::group))
                 .nextToken(page.nextToken())
+                .build();
+    }
+
+    private static AutoScalingGroup group(Resource<StoredGroup> row) {
+        return row.model().spec().toBuilder()
+                .createdTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                .instances(row.model().machines().stream().map(GroupReads::instance).toList())
+                .build();
+    }
+
+    private static AutoScalingInstanceDetails details(StoredGroup group, Machine machine) {
+        return ModelCopy.into(AutoScalingInstanceDetails.builder(), instance(machine))
+                .autoScalingGroupName(group.name())
+                .healthStatus("HEALTHY")
                 .build();
     }
 
@@ -140,36 +107,17 @@ public final class GroupReads {
 
     private static DescribeAutoScalingInstancesResponse instances(
             RequestContext context, DescribeAutoScalingInstancesRequest request) {
-        GroupRules.require(
-                request.instanceIds().size() <= MAX_INSTANCE_IDS,
-                "A request can name at most 50 instances.");
+        List<String> ids = request.instanceIds();
+        INVALID.unless(ids.size() <= MAX_INSTANCE_IDS, "A request can name at most 50 instances.");
         var page =
-                page(
-                        request.maxRecords(),
-                        request.nextToken(),
+                PAGING.page(
+                        request,
                         AutoScalingState.groups(context.state())
                                 .flatMap(
                                         group ->
                                                 group.machines().stream()
-                                                        .filter(
-                                                                machine ->
-                                                                        includes(
-                                                                                request
-                                                                                        .instanceIds(),
-                                                                                machine.id()))
-                                                        .map(
-                                                                machine ->
-                                                                        ModelCopy.into(
-                                                                                        AutoScalingInstanceDetails
-                                                                                                .builder(),
-                                                                                        instance(
-                                                                                                machine))
-                                                                                .autoScalingGroupName(
-                                                                                        group
-                                                                                                .name())
-                                                                                .healthStatus(
-                                                                                        "HEALTHY")
-                                                                                .build())),
+                                                        .filter(it -> includes(ids, it.id()))
+                                                        .map(it -> details(group, it))),
                         AutoScalingInstanceDetails::instanceId);
         return DescribeAutoScalingInstancesResponse.builder()
                 .autoScalingInstances(page.rows())
@@ -179,14 +127,11 @@ public final class GroupReads {
 
     private static DescribeScalingActivitiesResponse activities(
             RequestContext context, DescribeScalingActivitiesRequest request) {
-        GroupRules.require(
-                RequestMembers.structures(request, "Filters").isEmpty(),
-                "Gantry does not support the parameter Filters.");
+
         String name = request.autoScalingGroupName();
         var page =
-                page(
-                        request.maxRecords(),
-                        request.nextToken(),
+                PAGING.page(
+                        request,
                         AutoScalingState.groups(context.state())
                                 .filter(group -> name == null || name.equals(group.name()))
                                 .flatMap(group -> group.activities().stream())
@@ -211,9 +156,8 @@ public final class GroupReads {
                         .map(GroupReads::compile)
                         .reduce(_ -> true, Predicate::and);
         var page =
-                page(
-                        request.maxRecords(),
-                        request.nextToken(),
+                PAGING.page(
+                        request,
                         AutoScalingState.groups(context.state())
                                 .flatMap(group -> group.spec().tags().stream())
                                 .filter(filter),
@@ -232,8 +176,7 @@ public final class GroupReads {
                     case "key", "tag-key" -> TagDescription::key;
                     case "value", "tag-value" -> TagDescription::value;
                     case "propagate-at-launch" -> tag -> tag.propagateAtLaunch().toString();
-                    default ->
-                            throw GroupRules.invalid("The filter '" + name + "' is not supported.");
+                    default -> throw INVALID.apply("The filter '" + name + "' is not supported.");
                 };
         return tag -> includes(filter.values(), member.apply(tag));
     }

@@ -1,8 +1,8 @@
 package io.gantry.control.services.autoscaling.api;
 
-import io.gantry.control.aws.AwsErrors;
+import static io.gantry.control.services.autoscaling.api.Groups.INVALID;
+
 import io.gantry.control.aws.ModelCopy;
-import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.autoscaling.model.InstancesDistribution;
@@ -28,40 +27,17 @@ import software.amazon.awssdk.services.ec2.model.Subnet;
 final class GroupRules {
     private static final int MAX_SIZE = 10_000;
     private static final int MAX_OVERRIDES = 40;
-    private static final List<String> UNSUPPORTED =
-            List.of(
-                    "LaunchConfigurationName",
-                    "InstanceId",
-                    "LoadBalancerNames",
-                    "TargetGroupARNs",
-                    "TrafficSources",
-                    "LifecycleHookSpecificationList");
 
     private GroupRules() {}
 
-    static AwsServiceException invalid(String message) {
-        return AwsErrors.of("ValidationError", message);
-    }
-
-    static void require(boolean holds, String message) {
-        if (!holds) {
-            throw invalid(message);
-        }
-    }
-
     /** Applies a request that creates or updates a group. */
     static AutoScalingGroup configure(State state, AutoScalingGroup before, SdkPojo request) {
-        for (String member : UNSUPPORTED) {
-            Object value = RequestMembers.valueOf(request, member);
-            require(
-                    value == null || value.equals(List.of()) || value.equals(""),
-                    "Gantry does not support the parameter " + member + '.');
-        }
+
         AutoScalingGroup given = ModelCopy.into(AutoScalingGroup.builder(), request).build();
-        require(
+        INVALID.unless(
                 given.launchTemplate() == null || given.mixedInstancesPolicy() == null,
                 "Specify either LaunchTemplate or MixedInstancesPolicy.");
-        require(
+        INVALID.unless(
                 given.desiredCapacityType() == null || given.desiredCapacityType().equals("units"),
                 "Gantry supports only the DesiredCapacityType units.");
         AutoScalingGroup.Builder next = ModelCopy.into(before.toBuilder(), request);
@@ -81,17 +57,17 @@ final class GroupRules {
                 next.availabilityZones(zones(state, given.vpcZoneIdentifier()));
             }
             AutoScalingGroup group = next.build();
-            require(
+            INVALID.unless(
                     group.launchTemplate() != null || group.mixedInstancesPolicy() != null,
                     "Valid requests must contain either LaunchTemplate or MixedInstancesPolicy.");
-            require(
+            INVALID.unless(
                     !group.availabilityZones().isEmpty(),
                     "At least one Availability Zone or VPC Subnet is required.");
-            require(
+            INVALID.unless(
                     group.availabilityZones().stream()
                             .allMatch(zone -> zone.matches("[A-Za-z0-9][A-Za-z0-9_.-]*")),
                     "An Availability Zone is invalid.");
-            require(
+            INVALID.unless(
                     group.minSize() >= 0
                             && group.minSize() <= group.maxSize()
                             && group.maxSize() <= MAX_SIZE,
@@ -107,12 +83,12 @@ final class GroupRules {
             }
             return next.desiredCapacity(desired).build();
         } catch (IllegalArgumentException rejected) {
-            throw invalid(String.valueOf(rejected.getMessage()));
+            throw INVALID.apply(String.valueOf(rejected.getMessage()));
         }
     }
 
     static void validateDesired(AutoScalingGroup group, int desired) {
-        require(
+        INVALID.unless(
                 desired >= group.minSize() && desired <= group.maxSize(),
                 "Desired capacity:%d must be between the specified min size:%d and max size:%d"
                         .formatted(desired, group.minSize(), group.maxSize()));
@@ -126,7 +102,7 @@ final class GroupRules {
                         id -> {
                             Resource<Subnet> subnet = Ec2State.SUBNETS.find(view, id);
                             if (subnet == null) {
-                                throw invalid("The subnet ID '" + id + "' does not exist");
+                                throw INVALID.apply("The subnet ID '" + id + "' does not exist");
                             }
                             return subnet.model().availabilityZone();
                         })
@@ -159,7 +135,7 @@ final class GroupRules {
             ModelCopy.into(distribution, given.instancesDistribution());
         }
         InstancesDistribution shares = distribution.build();
-        require(
+        INVALID.unless(
                 shares.onDemandBaseCapacity() >= 0
                         && shares.onDemandBaseCapacity() <= MAX_SIZE
                         && shares.onDemandPercentageAboveBaseCapacity() >= 0
@@ -172,13 +148,13 @@ final class GroupRules {
                                 ? merged
                                 : ModelCopy.into(merged, given.launchTemplate()))
                         .build();
-        require(
+        INVALID.unless(
                 template.launchTemplateSpecification() != null,
                 "A mixed instances policy needs a LaunchTemplateSpecification.");
-        require(
+        INVALID.unless(
                 template.overrides().size() <= MAX_OVERRIDES,
                 "A mixed instances policy has at most " + MAX_OVERRIDES + " overrides.");
-        require(
+        INVALID.unless(
                 template.overrides().stream()
                         .allMatch(
                                 each ->

@@ -1,21 +1,26 @@
 package io.gantry.control.services.autoscaling.api;
 
-import static io.gantry.control.services.autoscaling.core.AutoScalingState.GROUPS;
+import static io.gantry.control.services.autoscaling.api.Groups.GROUP;
+import static io.gantry.control.services.autoscaling.api.Groups.INVALID;
+import static io.gantry.control.services.autoscaling.api.Groups.LIMIT;
+import static io.gantry.control.services.autoscaling.api.Groups.TAGS;
 
-import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.api.TagCalls;
+import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.autoscaling.model.CreateOrUpdateTagsRequest;
-import software.amazon.awssdk.services.autoscaling.model.CreateOrUpdateTagsResponse;
 import software.amazon.awssdk.services.autoscaling.model.DeleteTagsRequest;
-import software.amazon.awssdk.services.autoscaling.model.DeleteTagsResponse;
 import software.amazon.awssdk.services.autoscaling.model.Tag;
 import software.amazon.awssdk.services.autoscaling.model.TagDescription;
 
@@ -25,37 +30,50 @@ public final class GroupTags {
 
     private GroupTags() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(
+    public static void declare(ServiceApi service) {
+        service.writeVoid(
                         CreateOrUpdateTagsRequest.class,
-                        (context, request) -> {
-                            change(context, request.tags(), GroupTags::plus);
-                            return CreateOrUpdateTagsResponse.builder().build();
-                        })
-                .writes(
+                        (context, request) -> change(context, request.tags(), GroupTags::plus))
+                .on(GROUP, "Tags.ResourceId");
+        service.writeVoid(
                         DeleteTagsRequest.class,
-                        (context, request) -> {
-                            change(
-                                    context,
-                                    request.tags(),
-                                    (group, tags) ->
-                                            group.toBuilder()
-                                                    .tags(
-                                                            group.tags().stream()
-                                                                    .filter(
-                                                                            held ->
-                                                                                    tags.stream()
-                                                                                            .noneMatch(
-                                                                                                    tag ->
-                                                                                                            held.key()
-                                                                                                                    .equals(
-                                                                                                                            tag
-                                                                                                                                    .key())))
-                                                                    .toList())
-                                                    .build());
-                            return DeleteTagsResponse.builder().build();
-                        });
+                        (context, request) -> change(context, request.tags(), GroupTags::minus))
+                .on(GROUP, "Tags.ResourceId");
+        service.taggedWith(
+                new TagCalls<>(
+                        GROUP,
+                        (_, row, tags) ->
+                                CreateOrUpdateTagsRequest.builder()
+                                        .tags(tags(row.model(), tags.keySet(), tags))
+                                        .build(),
+                        (_, row, keys) ->
+                                DeleteTagsRequest.builder()
+                                        .tags(tags(row.model(), keys, Map.of()))
+                                        .build()));
+    }
+
+    /** The Tagging API has no PropagateAtLaunch, so a tag that exists keeps its setting. */
+    private static List<Tag> tags(
+            StoredGroup group, Collection<String> keys, Map<String, String> values) {
+        var propagated = new HashMap<String, Boolean>();
+        group.spec().tags().forEach(tag -> propagated.put(tag.key(), tag.propagateAtLaunch()));
+        return keys.stream()
+                .map(
+                        key ->
+                                Tag.builder()
+                                        .resourceId(group.name())
+                                        .key(key)
+                                        .value(values.get(key))
+                                        .propagateAtLaunch(propagated.get(key))
+                                        .build())
+                .toList();
+    }
+
+    private static AutoScalingGroup minus(AutoScalingGroup group, List<Tag> removed) {
+        List<String> keys = removed.stream().map(Tag::key).toList();
+        return group.toBuilder()
+                .tags(group.tags().stream().filter(tag -> !keys.contains(tag.key())).toList())
+                .build();
     }
 
     private static void change(
@@ -64,15 +82,15 @@ public final class GroupTags {
             BiFunction<AutoScalingGroup, List<Tag>, AutoScalingGroup> change) {
         var byGroup = new TreeMap<String, List<Tag>>();
         for (Tag tag : tags) {
-            GroupRules.require(tag.resourceId() != null, "A tag needs a ResourceId.");
+            INVALID.unless(tag.resourceId() != null, "A tag needs a ResourceId.");
             byGroup.computeIfAbsent(
-                            context.resources(GROUPS).get(tag.resourceId()).id(),
+                            GROUP.get(context.scope(), tag.resourceId()).id(),
                             _ -> new ArrayList<>())
                     .add(tag);
         }
         byGroup.forEach(
                 (name, own) ->
-                        GroupWrites.update(
+                        Groups.update(
                                 context.part(Ec2Ids.derive("tags", name)),
                                 name,
                                 group -> group.configured(change.apply(group.spec(), own))));
@@ -82,22 +100,20 @@ public final class GroupTags {
         var tags = new TreeMap<String, TagDescription>();
         group.tags().forEach(tag -> tags.put(tag.key(), tag));
         for (Tag tag : added) {
-            GroupRules.require(
-                    !tag.key().startsWith("aws:"), "Tag keys starting with 'aws:' are reserved.");
+            String value = Objects.requireNonNullElse(tag.value(), "");
+            TAGS.validate(List.of(Map.entry(tag.key(), value)));
             tags.put(
                     tag.key(),
                     TagDescription.builder()
                             .resourceId(group.autoScalingGroupName())
                             .resourceType("auto-scaling-group")
                             .key(tag.key())
-                            .value(Objects.requireNonNullElse(tag.value(), ""))
+                            .value(value)
                             .propagateAtLaunch(
                                     Objects.requireNonNullElse(tag.propagateAtLaunch(), true))
                             .build());
         }
-        if (tags.size() > MAX_TAGS) {
-            throw AwsErrors.of("LimitExceeded", "A group can have at most " + MAX_TAGS + " tags.");
-        }
+        LIMIT.unless(tags.size() <= MAX_TAGS, "A group can have at most " + MAX_TAGS + " tags.");
         return group.toBuilder().tags(tags.values()).build();
     }
 }

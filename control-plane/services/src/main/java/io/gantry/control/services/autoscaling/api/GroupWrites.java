@@ -1,29 +1,33 @@
 package io.gantry.control.services.autoscaling.api;
 
+import static io.gantry.control.services.autoscaling.api.Groups.GROUP;
+import static io.gantry.control.services.autoscaling.api.Groups.INVALID;
 import static io.gantry.control.services.autoscaling.core.AutoScalingState.GROUPS;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
+import io.gantry.control.services.ec2.core.LaunchTemplateRows;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.autoscaling.model.CreateAutoScalingGroupRequest;
-import software.amazon.awssdk.services.autoscaling.model.CreateAutoScalingGroupResponse;
 import software.amazon.awssdk.services.autoscaling.model.DeleteAutoScalingGroupRequest;
-import software.amazon.awssdk.services.autoscaling.model.DeleteAutoScalingGroupResponse;
+import software.amazon.awssdk.services.autoscaling.model.LaunchTemplateSpecification;
 import software.amazon.awssdk.services.autoscaling.model.ResumeProcessesRequest;
-import software.amazon.awssdk.services.autoscaling.model.ResumeProcessesResponse;
 import software.amazon.awssdk.services.autoscaling.model.SetDesiredCapacityRequest;
-import software.amazon.awssdk.services.autoscaling.model.SetDesiredCapacityResponse;
 import software.amazon.awssdk.services.autoscaling.model.SuspendProcessesRequest;
-import software.amazon.awssdk.services.autoscaling.model.SuspendProcessesResponse;
 import software.amazon.awssdk.services.autoscaling.model.SuspendedProcess;
 import software.amazon.awssdk.services.autoscaling.model.UpdateAutoScalingGroupRequest;
-import software.amazon.awssdk.services.autoscaling.model.UpdateAutoScalingGroupResponse;
 
 /** Serves the operations that change a group. */
 public final class GroupWrites {
@@ -43,79 +47,99 @@ public final class GroupWrites {
 
     private GroupWrites() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(CreateAutoScalingGroupRequest.class, GroupWrites::create)
-                .writes(DeleteAutoScalingGroupRequest.class, GroupWrites::delete)
-                .writes(
-                        UpdateAutoScalingGroupRequest.class,
-                        (context, request) -> {
-                            update(
-                                    context,
-                                    request.autoScalingGroupName(),
-                                    group -> {
-                                        AutoScalingGroup next =
-                                                GroupRules.configure(
-                                                        context.state(), group.spec(), request);
-                                        return group.resized(next.desiredCapacity(), USER)
-                                                .configured(next);
-                                    });
-                            return UpdateAutoScalingGroupResponse.builder().build();
-                        })
-                .writes(
-                        SetDesiredCapacityRequest.class,
-                        (context, request) -> {
-                            update(
-                                    context,
-                                    request.autoScalingGroupName(),
-                                    group -> {
-                                        GroupRules.validateDesired(
-                                                group.spec(), request.desiredCapacity());
-                                        return group.resized(request.desiredCapacity(), USER);
-                                    });
-                            return SetDesiredCapacityResponse.builder().build();
-                        })
-                .writes(
-                        SuspendProcessesRequest.class,
-                        (context, request) -> {
-                            suspend(
-                                    context,
-                                    request.autoScalingGroupName(),
-                                    request.scalingProcesses(),
-                                    true);
-                            return SuspendProcessesResponse.builder().build();
-                        })
-                .writes(
-                        ResumeProcessesRequest.class,
-                        (context, request) -> {
-                            suspend(
-                                    context,
-                                    request.autoScalingGroupName(),
-                                    request.scalingProcesses(),
-                                    false);
-                            return ResumeProcessesResponse.builder().build();
-                        });
+    public static void declare(ServiceApi service) {
+        service.writeVoid(DeleteAutoScalingGroupRequest.class, GroupWrites::delete).on(GROUP);
+        service.writeVoid(SetDesiredCapacityRequest.class, GroupWrites::resize)
+                .on(GROUP)
+                .withoutEffect("HonorCooldown");
+        service.writeVoid(SuspendProcessesRequest.class, GroupWrites::suspendOrResume).on(GROUP);
+        service.writeVoid(ResumeProcessesRequest.class, GroupWrites::suspendOrResume).on(GROUP);
+        configures(service.writeVoid(CreateAutoScalingGroupRequest.class, GroupWrites::create))
+                .creates(GROUP)
+                .rejects(
+                        "InstanceId",
+                        "LoadBalancerNames",
+                        "TargetGroupARNs",
+                        "TrafficSources",
+                        "LifecycleHookSpecificationList")
+                .withoutEffect("Operator");
+        configures(service.writeVoid(UpdateAutoScalingGroupRequest.class, GroupWrites::update))
+                .on(GROUP);
     }
 
-    /** Changes a group that is not being deleted. */
-    static StoredGroup update(
-            RequestContext context, String name, UnaryOperator<StoredGroup> change) {
-        return context.resources(GROUPS)
-                .update(
-                        name,
-                        row -> {
-                            GroupRules.require(
-                                    !row.model().deleting(),
-                                    "AutoScalingGroup " + name + " is pending delete.");
-                            return row.withModel(change.apply(row.model()));
-                        })
-                .model();
+    private static Operation<?> configures(Operation<?> operation) {
+        return operation
+                .alsoNeeds(GroupWrites::launchPermissions)
+                .rejects("LaunchConfigurationName")
+                .restricts("DesiredCapacityType", "units")
+                .restricts(
+                        "MixedInstancesPolicy",
+                        "overrides of weight 1 without InstanceRequirements")
+                .withoutEffect(
+                        "DefaultCooldown",
+                        "AvailabilityZoneIds",
+                        "HealthCheckType",
+                        "HealthCheckGracePeriod",
+                        "PlacementGroup",
+                        "TerminationPolicies",
+                        "CapacityRebalance",
+                        "DeletionProtection",
+                        "ServiceLinkedRoleARN",
+                        "MaxInstanceLifetime",
+                        "Context",
+                        "DefaultInstanceWarmup",
+                        "InstanceMaintenancePolicy",
+                        "AvailabilityZoneDistribution",
+                        "AvailabilityZoneImpairmentPolicy",
+                        "SkipZonalShiftValidation",
+                        "CapacityReservationSpecification",
+                        "InstanceLifecyclePolicy");
     }
 
-    private static CreateAutoScalingGroupResponse create(
-            RequestContext context, CreateAutoScalingGroupRequest request) {
+    /** As in AWS, the caller must be allowed to launch from each template that it names. */
+    private static List<Permission> launchPermissions(Scope scope, SdkPojo request) {
+        return Stream.of(
+                        "LaunchTemplate",
+                        "MixedInstancesPolicy.LaunchTemplate.LaunchTemplateSpecification",
+                        "MixedInstancesPolicy.LaunchTemplate.Overrides.LaunchTemplateSpecification")
+                .flatMap(path -> RequestMembers.values(request, path).stream())
+                .map(each -> launchPermission(scope, (LaunchTemplateSpecification) each))
+                .toList();
+    }
+
+    private static Permission launchPermission(Scope scope, LaunchTemplateSpecification named) {
+        var row =
+                LaunchTemplateRows.find(
+                        scope.state(), named.launchTemplateId(), named.launchTemplateName());
+        String arn = scope.arn("ec2", "launch-template/" + (row == null ? "*" : row.id()));
+        return Permission.of("ec2:RunInstances", arn)
+                .with("ec2:LaunchTemplate", arn)
+                .withResourceTags(row == null ? Map.of() : row.tags());
+    }
+
+    private static void update(RequestContext context, UpdateAutoScalingGroupRequest request) {
+        Groups.update(
+                context,
+                request.autoScalingGroupName(),
+                group -> {
+                    var next = GroupRules.configure(context.state(), group.spec(), request);
+                    return group.resized(next.desiredCapacity(), USER).configured(next);
+                });
+    }
+
+    private static void resize(RequestContext context, SetDesiredCapacityRequest request) {
+        Groups.update(
+                context,
+                request.autoScalingGroupName(),
+                group -> {
+                    GroupRules.validateDesired(group.spec(), request.desiredCapacity());
+                    return group.resized(request.desiredCapacity(), USER);
+                });
+    }
+
+    private static void create(RequestContext context, CreateAutoScalingGroupRequest request) {
         String name = request.autoScalingGroupName();
-        GroupRules.require(
+        INVALID.unless(
                 name.matches("[ -9;-~]+"),
                 "A group's name has printable ASCII characters other than the colon.");
         var defaults =
@@ -147,52 +171,48 @@ public final class GroupWrites {
                 .create(
                         Resource.of(
                                 name, StoredGroup.created(GroupTags.plus(spec, request.tags()))));
-        return CreateAutoScalingGroupResponse.builder().build();
     }
 
     /**
      * Marks the group, so that no launch can follow; the controller removes it once it is empty.
      */
-    private static DeleteAutoScalingGroupResponse delete(
-            RequestContext context, DeleteAutoScalingGroupRequest request) {
+    private static void delete(RequestContext context, DeleteAutoScalingGroupRequest request) {
+        boolean force = Objects.equals(request.forceDelete(), true);
         context.resources(GROUPS)
-                .update(
-                        request.autoScalingGroupName(),
-                        row -> {
-                            StoredGroup group = row.model();
-                            if (!group.machines().isEmpty()
-                                    && !group.deleting()
-                                    && !Objects.equals(request.forceDelete(), true)) {
-                                throw group.activeMachines().isEmpty()
-                                        ? AwsErrors.of(
-                                                "ScalingActivityInProgress",
-                                                "You cannot delete an AutoScalingGroup while there are scaling activities in progress for that group.")
-                                        : AwsErrors.of(
-                                                "ResourceInUse",
-                                                "You cannot delete an AutoScalingGroup while there are instances still in the group.");
-                            }
-                            StoredGroup empty =
-                                    group.resized(0, "A user request to delete the group");
-                            return row.withModel(
-                                    empty.configured(
-                                            empty.spec().toBuilder()
-                                                    .minSize(0)
-                                                    .maxSize(0)
-                                                    .status(StoredGroup.DELETING)
-                                                    .build()));
-                        });
-        return DeleteAutoScalingGroupResponse.builder().build();
+                .put(() -> deleting(Groups.stored(context, request.autoScalingGroupName()), force));
     }
 
-    private static void suspend(
-            RequestContext context, String name, List<String> given, boolean suspend) {
-        GroupRules.require(
+    private static Resource<StoredGroup> deleting(Resource<StoredGroup> row, boolean force) {
+        StoredGroup group = row.model();
+        if (!group.machines().isEmpty() && !group.deleting() && !force) {
+            throw group.activeMachines().isEmpty()
+                    ? AwsErrors.of(
+                            "ScalingActivityInProgress",
+                            "You cannot delete an AutoScalingGroup while there are scaling activities in progress for that group.")
+                    : AwsErrors.of(
+                            "ResourceInUse",
+                            "You cannot delete an AutoScalingGroup while there are instances still in the group.");
+        }
+        StoredGroup empty = group.resized(0, "A user request to delete the group");
+        return row.withModel(
+                empty.configured(
+                        empty.spec().toBuilder()
+                                .minSize(0)
+                                .maxSize(0)
+                                .status(StoredGroup.DELETING)
+                                .build()));
+    }
+
+    private static void suspendOrResume(RequestContext context, SdkPojo request) {
+        boolean suspend = request instanceof SuspendProcessesRequest;
+        List<String> given = RequestMembers.texts(request, "ScalingProcesses");
+        INVALID.unless(
                 PROCESSES.containsAll(given),
                 "The scaling processes are " + String.join(", ", PROCESSES) + '.');
         List<String> named = given.isEmpty() ? PROCESSES : given;
-        update(
+        Groups.update(
                 context,
-                name,
+                RequestMembers.text(request, "AutoScalingGroupName"),
                 group -> {
                     List<SuspendedProcess> suspended =
                             PROCESSES.stream()

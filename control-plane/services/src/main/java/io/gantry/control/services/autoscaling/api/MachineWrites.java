@@ -1,7 +1,10 @@
 package io.gantry.control.services.autoscaling.api;
 
-import io.gantry.control.aws.Operations;
+import static io.gantry.control.services.autoscaling.api.Groups.GROUP;
+import static io.gantry.control.services.autoscaling.api.Groups.INVALID;
+
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.Machine;
@@ -9,7 +12,6 @@ import io.gantry.control.services.autoscaling.core.StoredGroup;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.autoscaling.model.SetInstanceProtectionRequest;
-import software.amazon.awssdk.services.autoscaling.model.SetInstanceProtectionResponse;
 import software.amazon.awssdk.services.autoscaling.model.TerminateInstanceInAutoScalingGroupRequest;
 import software.amazon.awssdk.services.autoscaling.model.TerminateInstanceInAutoScalingGroupResponse;
 
@@ -17,13 +19,19 @@ import software.amazon.awssdk.services.autoscaling.model.TerminateInstanceInAuto
 public final class MachineWrites {
     private MachineWrites() {}
 
-    public static void serve(Operations operations) {
-        operations
-                .writes(TerminateInstanceInAutoScalingGroupRequest.class, MachineWrites::terminate)
-                .writes(SetInstanceProtectionRequest.class, MachineWrites::protect);
+    public static void declare(ServiceApi service) {
+        service.write(TerminateInstanceInAutoScalingGroupRequest.class, MachineWrites::terminate)
+                .on(
+                        GROUP,
+                        (scope, request) ->
+                                groupOf(scope.state(), request.instanceId()).stream()
+                                        .map(StoredGroup::name)
+                                        .toList())
+                .withoutEffect("InstanceIds", "AutoScalingGroupName");
+        service.writeVoid(SetInstanceProtectionRequest.class, MachineWrites::protect).on(GROUP);
     }
 
-    static Optional<StoredGroup> groupOf(View view, @Nullable String instanceId) {
+    private static Optional<StoredGroup> groupOf(View view, @Nullable String instanceId) {
         return AutoScalingState.groups(view)
                 .filter(
                         group ->
@@ -38,7 +46,7 @@ public final class MachineWrites {
                 .findFirst()
                 .orElseThrow(
                         () ->
-                                GroupRules.invalid(
+                                INVALID.apply(
                                         "The instance "
                                                 + id
                                                 + " is not part of Auto Scaling group "
@@ -53,23 +61,23 @@ public final class MachineWrites {
                 groupOf(context.state(), id)
                         .orElseThrow(
                                 () ->
-                                        GroupRules.invalid(
+                                        INVALID.apply(
                                                 "Instance Id not found - No managed instance found for instance ID: "
                                                         + id))
                         .name();
         StoredGroup after =
-                GroupWrites.update(
+                Groups.update(
                         context,
                         name,
                         group -> {
                             Machine machine = machine(group, id);
-                            GroupRules.require(
+                            INVALID.unless(
                                     machine.active(),
                                     "The instance " + id + " is terminating already.");
                             int desired =
                                     group.spec().desiredCapacity()
                                             - (request.shouldDecrementDesiredCapacity() ? 1 : 0);
-                            GroupRules.require(
+                            INVALID.unless(
                                     desired >= group.spec().minSize(),
                                     "Terminating the instance without replacement would violate the group's min size.");
                             return group.resized(desired, GroupWrites.USER)
@@ -83,12 +91,11 @@ public final class MachineWrites {
                 .build();
     }
 
-    private static SetInstanceProtectionResponse protect(
-            RequestContext context, SetInstanceProtectionRequest request) {
-        GroupRules.require(
+    private static void protect(RequestContext context, SetInstanceProtectionRequest request) {
+        INVALID.unless(
                 request.instanceIds().size() <= GroupReads.MAX_INSTANCE_IDS,
                 "A request can name at most 50 instances.");
-        GroupWrites.update(
+        Groups.update(
                 context,
                 request.autoScalingGroupName(),
                 before -> {
@@ -101,6 +108,5 @@ public final class MachineWrites {
                     }
                     return group;
                 });
-        return SetInstanceProtectionResponse.builder().build();
     }
 }

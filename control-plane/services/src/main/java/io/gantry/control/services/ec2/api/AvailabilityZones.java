@@ -1,5 +1,7 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+
 import io.gantry.control.services.ec2.core.Zones;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -25,17 +27,19 @@ record AvailabilityZones(InstanceSource source) {
 
     void serve(Ec2Operations ec2) {
         ec2.reads(
-                DescribeAvailabilityZonesRequest.class,
-                "ZoneNames ZoneIds AllAvailabilityZones",
-                (scope, request) -> {
-                    var zones =
-                            FILTERS.page(
-                                    request,
-                                    select(scope, request.zoneNames(), request.zoneIds()).stream());
-                    return DescribeAvailabilityZonesResponse.builder()
-                            .availabilityZones(zones.rows())
-                            .build();
-                });
+                        DescribeAvailabilityZonesRequest.class,
+                        "ZoneNames ZoneIds AllAvailabilityZones",
+                        (scope, request) -> {
+                            var zones =
+                                    FILTERS.page(
+                                            request,
+                                            select(scope, request.zoneNames(), request.zoneIds())
+                                                    .stream());
+                            return DescribeAvailabilityZonesResponse.builder()
+                                    .availabilityZones(zones.rows())
+                                    .build();
+                        })
+                .withoutEffect("AllAvailabilityZones");
     }
 
     /**
@@ -78,7 +82,7 @@ record AvailabilityZones(InstanceSource source) {
     private static void requireKnown(List<String> requested, Collection<String> known) {
         for (String zone : requested) {
             if (!known.contains(zone)) {
-                throw Ec2Errors.invalid(
+                throw INVALID.apply(
                         "Invalid availability zone: ["
                                 + zone
                                 + "]. The zones are: "

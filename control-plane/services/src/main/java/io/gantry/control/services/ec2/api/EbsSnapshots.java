@@ -1,17 +1,21 @@
 package io.gantry.control.services.ec2.api;
 
 import static io.gantry.control.services.ebs.core.EbsState.SNAPSHOTS;
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Resources.SNAPSHOT;
+import static io.gantry.control.services.ec2.api.Ec2Resources.onIds;
 
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.Snapshots;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.CreateSnapshotRequest;
 import software.amazon.awssdk.services.ec2.model.CreateSnapshotResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteSnapshotRequest;
-import software.amazon.awssdk.services.ec2.model.DeleteSnapshotResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeSnapshotsRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeSnapshotsResponse;
 import software.amazon.awssdk.services.ec2.model.Snapshot;
@@ -46,31 +50,35 @@ final class EbsSnapshots {
 
     static void serve(Ec2Operations ec2) {
         ec2.creates(
-                CreateSnapshotRequest.class,
-                "VolumeId! Description",
-                "snap",
-                EbsSnapshots::create,
-                (scope, id) -> created(LISTING.one(scope, id)));
+                        CreateSnapshotRequest.class,
+                        "VolumeId! Description",
+                        "snap",
+                        EbsSnapshots::create,
+                        EbsSnapshots::created)
+                .alsoNeeds(onIds("VolumeId"));
         ec2.writes(
-                DeleteSnapshotRequest.class,
-                "SnapshotId!",
-                (edit, request) ->
-                        edit.apply(
-                                request.snapshotId(), new Snapshots.Delete(request.snapshotId())),
-                DeleteSnapshotResponse.builder().build());
+                        DeleteSnapshotRequest.class,
+                        "SnapshotId!",
+                        (edit, request) ->
+                                edit.apply(
+                                        request.snapshotId(),
+                                        new Snapshots.Delete(request.snapshotId())))
+                .on(SNAPSHOT);
         ec2.reads(
                 DescribeSnapshotsRequest.class,
                 "SnapshotIds OwnerIds RestorableByUserIds",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.snapshotIds());
-                    return includesCaller(scope, request.ownerIds())
-                                    && includesCaller(scope, request.restorableByUserIds())
-                            ? DescribeSnapshotsResponse.builder()
-                                    .snapshots(page.rows())
-                                    .nextToken(page.nextToken())
-                                    .build()
-                            : DescribeSnapshotsResponse.builder().snapshots(List.of()).build();
-                });
+                EbsSnapshots::describeSnapshots);
+    }
+
+    private static SdkPojo describeSnapshots(Scope scope, DescribeSnapshotsRequest request) {
+        var page = LISTING.page(scope, request, request.snapshotIds());
+        return includesCaller(scope, request.ownerIds())
+                        && includesCaller(scope, request.restorableByUserIds())
+                ? DescribeSnapshotsResponse.builder()
+                        .snapshots(page.rows())
+                        .nextToken(page.nextToken())
+                        .build()
+                : DescribeSnapshotsResponse.builder().snapshots(List.of()).build();
     }
 
     private static boolean includesCaller(Scope scope, List<String> accounts) {
@@ -83,7 +91,7 @@ final class EbsSnapshots {
         String description = Objects.requireNonNullElse(request.description(), "");
         if (description.length() > MAX_DESCRIPTION_LENGTH
                 || description.chars().anyMatch(c -> c < ' ')) {
-            throw Ec2Errors.invalid(
+            throw INVALID.apply(
                     "A description has at most "
                             + MAX_DESCRIPTION_LENGTH
                             + " characters, and no control characters.");
@@ -95,19 +103,7 @@ final class EbsSnapshots {
                         id, request.volumeId(), description, Tags.specified(request, id)));
     }
 
-    private static CreateSnapshotResponse created(Snapshot snapshot) {
-        return CreateSnapshotResponse.builder()
-                .snapshotId(snapshot.snapshotId())
-                .volumeId(snapshot.volumeId())
-                .volumeSize(snapshot.volumeSize())
-                .state(snapshot.state())
-                .progress(snapshot.progress())
-                .startTime(snapshot.startTime())
-                .ownerId(snapshot.ownerId())
-                .description(snapshot.description())
-                .encrypted(snapshot.encrypted())
-                .kmsKeyId(snapshot.kmsKeyId())
-                .tags(snapshot.tags())
-                .build();
+    private static SdkPojo created(Scope scope, String id) {
+        return ModelCopy.into(CreateSnapshotResponse.builder(), LISTING.one(scope, id)).build();
     }
 }

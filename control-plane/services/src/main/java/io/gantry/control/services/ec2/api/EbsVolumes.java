@@ -2,7 +2,11 @@ package io.gantry.control.services.ec2.api;
 
 import static io.gantry.control.services.ebs.core.EbsState.SNAPSHOTS;
 import static io.gantry.control.services.ebs.core.EbsState.VOLUMES;
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Resources.VOLUME;
+import static io.gantry.control.services.ec2.api.Ec2Resources.onIds;
 
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsVolume;
@@ -16,14 +20,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.CreateVolumeRequest;
 import software.amazon.awssdk.services.ec2.model.CreateVolumeResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteVolumeRequest;
-import software.amazon.awssdk.services.ec2.model.DeleteVolumeResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeVolumesModificationsRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeVolumesModificationsResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeVolumesRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeVolumesResponse;
 import software.amazon.awssdk.services.ec2.model.ModifyVolumeRequest;
 import software.amazon.awssdk.services.ec2.model.ModifyVolumeResponse;
 import software.amazon.awssdk.services.ec2.model.Volume;
@@ -68,65 +71,69 @@ final class EbsVolumes {
 
     static void serve(Ec2Operations ec2, AvailabilityZones zones) {
         ec2.creates(
-                CreateVolumeRequest.class,
-                "AvailabilityZone AvailabilityZoneId Encrypted Iops KmsKeyId Size SnapshotId Throughput VolumeType VolumeInitializationRate",
-                "vol",
-                (edit, request, id) ->
-                        edit.create(Resource.of(id, create(edit.scope(), zones, request))),
-                (scope, id) -> created(LISTING.one(scope, id)));
+                        CreateVolumeRequest.class,
+                        "AvailabilityZone AvailabilityZoneId Encrypted Iops KmsKeyId Size SnapshotId Throughput VolumeType VolumeInitializationRate",
+                        "vol",
+                        (edit, request, id) ->
+                                edit.create(Resource.of(id, create(edit.scope(), zones, request))),
+                        EbsVolumes::created)
+                .alsoNeeds(onIds("SnapshotId"))
+                .withoutEffect(
+                        "AvailabilityZone",
+                        "AvailabilityZoneId",
+                        "Iops",
+                        "KmsKeyId",
+                        "Throughput",
+                        "VolumeType",
+                        "VolumeInitializationRate");
         ec2.writes(
-                DeleteVolumeRequest.class,
-                "VolumeId!",
-                (edit, request) ->
-                        edit.apply(request.volumeId(), new Volumes.Delete(request.volumeId())),
-                DeleteVolumeResponse.builder().build());
+                        DeleteVolumeRequest.class,
+                        "VolumeId!",
+                        (edit, request) ->
+                                edit.apply(
+                                        request.volumeId(), new Volumes.Delete(request.volumeId())))
+                .on(VOLUME);
         ec2.writes(
-                ModifyVolumeRequest.class,
-                "VolumeId! Size VolumeType Iops Throughput",
-                EbsVolumes::modify,
-                (scope, ids) ->
-                        ModifyVolumeResponse.builder()
-                                .volumeModification(
-                                        modification(scope.get(VOLUMES, ids.getFirst()))
-                                                .findFirst()
-                                                .orElseThrow())
-                                .build());
-        ec2.reads(
-                DescribeVolumesRequest.class,
-                "VolumeIds",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.volumeIds());
-                    return DescribeVolumesResponse.builder()
-                            .volumes(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                        ModifyVolumeRequest.class,
+                        "VolumeId! Size VolumeType Iops Throughput",
+                        EbsVolumes::modify,
+                        EbsVolumes::modifyVolumeResponse)
+                .on(VOLUME)
+                .withoutEffect("VolumeType", "Iops", "Throughput");
+        ec2.lists(DescribeVolumesRequest.class, "VolumeIds", LISTING, "Volumes");
         ec2.reads(
                 DescribeVolumesModificationsRequest.class,
                 "VolumeIds",
-                (scope, request) -> {
-                    request.volumeIds()
-                            .forEach(
-                                    id ->
-                                            Ec2Errors.require(
-                                                    scope.get(VOLUMES, id).model().modification()
-                                                            != null,
-                                                    "InvalidVolumeModification.NotFound",
-                                                    "Modification for volume '"
-                                                            + id
-                                                            + "' does not exist."));
-                    var ids = new HashSet<>(request.volumeIds());
-                    var page =
-                            MODIFICATIONS.page(
-                                    request,
-                                    scope.all(VOLUMES)
-                                            .filter(row -> ids.isEmpty() || ids.contains(row.id()))
-                                            .flatMap(EbsVolumes::modification));
-                    return DescribeVolumesModificationsResponse.builder()
-                            .volumesModifications(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                EbsVolumes::describeVolumesModifications);
+    }
+
+    private static SdkPojo modifyVolumeResponse(Scope scope, List<String> ids) {
+        return ModifyVolumeResponse.builder()
+                .volumeModification(
+                        modification(scope.get(VOLUMES, ids.getFirst())).findFirst().orElseThrow())
+                .build();
+    }
+
+    private static SdkPojo describeVolumesModifications(
+            Scope scope, DescribeVolumesModificationsRequest request) {
+        request.volumeIds()
+                .forEach(
+                        id ->
+                                Ec2Errors.require(
+                                        scope.get(VOLUMES, id).model().modification() != null,
+                                        "InvalidVolumeModification.NotFound",
+                                        "Modification for volume '" + id + "' does not exist."));
+        var ids = new HashSet<>(request.volumeIds());
+        var page =
+                MODIFICATIONS.page(
+                        request,
+                        scope.all(VOLUMES)
+                                .filter(row -> ids.isEmpty() || ids.contains(row.id()))
+                                .flatMap(EbsVolumes::modification));
+        return DescribeVolumesModificationsResponse.builder()
+                .volumesModifications(page.rows())
+                .nextToken(page.nextToken())
+                .build();
     }
 
     private static EbsVolume create(
@@ -194,7 +201,7 @@ final class EbsVolumes {
     private static Volume validated(Volume spec, @Nullable EbsSnapshot from) {
         String violation = VolumeTypes.validate(spec, from);
         if (violation != null) {
-            throw Ec2Errors.invalid(violation);
+            throw INVALID.apply(violation);
         }
         return VolumeTypes.complete(spec, from);
     }
@@ -258,22 +265,7 @@ final class EbsVolumes {
         return shown.build();
     }
 
-    private static CreateVolumeResponse created(Volume volume) {
-        return CreateVolumeResponse.builder()
-                .volumeId(volume.volumeId())
-                .availabilityZone(volume.availabilityZone())
-                .availabilityZoneId(volume.availabilityZoneId())
-                .createTime(volume.createTime())
-                .size(volume.size())
-                .snapshotId(volume.snapshotId())
-                .state(volume.state())
-                .volumeType(volume.volumeType())
-                .iops(volume.iops())
-                .throughput(volume.throughput())
-                .encrypted(volume.encrypted())
-                .kmsKeyId(volume.kmsKeyId())
-                .multiAttachEnabled(false)
-                .tags(volume.tags())
-                .build();
+    private static SdkPojo created(Scope scope, String id) {
+        return ModelCopy.into(CreateVolumeResponse.builder(), LISTING.one(scope, id)).build();
     }
 }

@@ -1,19 +1,28 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
+
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.SdkModels;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ec2.core.Ec2Change;
 import io.gantry.control.services.ec2.core.Ec2Ids;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.ec2.model.CreateTagsRequest;
+import software.amazon.awssdk.services.ec2.model.DeleteTagsRequest;
 
-/** Registers operations, each with the {@link Members} that it accepts, and commits their edits. */
+/** Declares operations, each with the {@link Members} that it accepts, and commits their edits. */
 public final class Ec2Operations {
     private static final int MAX_ATTEMPTS = 100;
     private static final int LEVEL = 2;
@@ -23,15 +32,15 @@ public final class Ec2Operations {
         void plan(Edit edit, Q request, String id);
     }
 
-    private final Operations operations;
+    private final ServiceApi service;
 
-    private Ec2Operations(Operations operations) {
-        this.operations = operations;
+    private Ec2Operations(ServiceApi service) {
+        this.service = service.rejectsWith(UNSUPPORTED);
     }
 
-    /** Serves all of EC2. */
-    public static void serve(Operations operations, InstanceSource source) {
-        var ec2 = new Ec2Operations(operations);
+    /** Declares all of EC2. */
+    public static void declare(ServiceApi service, InstanceSource source) {
+        var ec2 = new Ec2Operations(service);
         var zones = new AvailabilityZones(source);
         zones.serve(ec2);
         Instances.serve(ec2, source);
@@ -52,47 +61,74 @@ public final class Ec2Operations {
         EbsVolumes.serve(ec2, zones);
         EbsSnapshots.serve(ec2);
         Tags.serve(ec2);
+        Ec2Resources.all()
+                .forEach(
+                        it ->
+                                service.taggedWith(
+                                        CreateTagsRequest.class, DeleteTagsRequest.class, it));
     }
 
-    <Q extends SdkPojo> void reads(
+    <Q extends SdkPojo> Operation<Q> reads(
             Class<Q> type, String members, BiFunction<Scope, Q, SdkPojo> handler) {
-        var accepted = new Members(members);
-        operations.reads(
+
+        Operation<Q> operation =
+                service.read(
+                        type,
+                        (context, request) -> {
+                            SdkPojo response = handler.apply(Scope.current(context), request);
+                            stopIfDryRun(request);
+                            return response;
+                        });
+        return Members.declare(operation, members);
+    }
+
+    /** Serves a listing that takes ids in one member, and returns its rows in another. */
+    void lists(Class<? extends SdkPojo> type, String ids, Listing<?, ?> listing, String rows) {
+        reads(
                 type,
-                (context, request) -> {
-                    accepted.validate(request);
-                    SdkPojo response = handler.apply(Scope.current(context), request);
-                    stopIfDryRun(request);
-                    return response;
+                ids,
+                (scope, request) -> {
+                    var page = listing.page(scope, request, RequestMembers.texts(request, ids));
+                    var members = new HashMap<String, Object>(Map.of(rows, page.rows()));
+                    if (page.nextToken() != null) {
+                        members.put("NextToken", page.nextToken());
+                    }
+                    return SdkModels.response(type, members);
                 });
     }
 
-    /** Serves a write whose response is always the same. */
-    <Q extends SdkPojo> void writes(
-            Class<Q> type, String members, BiConsumer<Edit, Q> plan, SdkPojo response) {
-        writes(type, members, plan, (_, _) -> response);
+    /** Serves a write whose response only confirms it. */
+    <Q extends SdkPojo> Operation<Q> writes(
+            Class<Q> type, String members, BiConsumer<Edit, Q> plan) {
+        return writes(
+                type, members, plan, (_, _) -> SdkModels.response(type, Map.of("Return", true)));
     }
 
     /**
      * Serves a write; {@code respond} gets the new state and the {@linkplain Edit#result results}.
      */
-    <Q extends SdkPojo> void writes(
+    <Q extends SdkPojo> Operation<Q> writes(
             Class<Q> type,
             String members,
             BiConsumer<Edit, Q> plan,
             BiFunction<Scope, List<String>, SdkPojo> respond) {
-        var accepted = new Members(members);
-        operations.writes(
-                type,
-                (context, request) -> {
-                    accepted.validate(request);
-                    List<String> results = commit(context, request, plan);
-                    return respond.apply(Scope.current(context), results);
-                });
+
+        Operation<Q> operation =
+                service.write(
+                        type,
+                        (context, request) -> {
+                            List<String> results = commit(context, request, plan);
+                            return respond.apply(Scope.current(context), results);
+                        });
+        return Members.declare(operation, members);
     }
 
-    /** Serves a creation. Equal requests with a client token get the same id, and create once. */
-    <Q extends SdkPojo> void creates(
+    /**
+     * Serves a creation. Equal requests with a client token get the same id, and create once. The
+     * resources that it uses belong in {@link Operation#alsoNeeds}, so that a policy on the new
+     * resource's tags does not grant access to them.
+     */
+    <Q extends SdkPojo> Operation<Q> creates(
             Class<Q> type,
             String members,
             String prefix,
@@ -109,17 +145,19 @@ public final class Ec2Operations {
                                                     edit.scope().context().region()
                                                             + "/"
                                                             + request));
-                    if (Tags.typeOf(id).find(edit.scope().view(), id) == null) {
+                    if (Ec2Resources.rowsOf(id).find(edit.scope().view(), id) == null) {
                         creation.plan(edit, request, id);
                     }
                 };
-        writes(type, members, plan, (scope, ids) -> respond.apply(scope, ids.getFirst()));
+        return writes(type, members, plan, (scope, ids) -> respond.apply(scope, ids.getFirst()))
+                .creates(Ec2Resources.typeOf(prefix + '-'), _ -> "*")
+                .tagsIn("TagSpecifications.Tags");
     }
 
     private static <Q extends SdkPojo> List<String> commit(
             RequestContext context, Q request, BiConsumer<Edit, Q> plan) {
         if (context.state().level() < LEVEL) {
-            throw Ec2Errors.unsupported(
+            throw UNSUPPORTED.apply(
                     "VPCs can be changed once all control-plane nodes have been upgraded.");
         }
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {

@@ -1,12 +1,18 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Resources.ADDRESS;
+import static io.gantry.control.services.ec2.api.Ec2Resources.byAssociation;
 import static io.gantry.control.services.ec2.core.Ec2State.ADDRESSES;
 
 import io.gantry.common.model.IpRange;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ModelCopy;
+import io.gantry.control.aws.api.Operation;
 import io.gantry.control.kernel.resource.Resource;
 import java.util.ArrayList;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.Address;
 import software.amazon.awssdk.services.ec2.model.AddressAttribute;
 import software.amazon.awssdk.services.ec2.model.AllocateAddressRequest;
@@ -18,7 +24,6 @@ import software.amazon.awssdk.services.ec2.model.DescribeAddressesResponse;
 import software.amazon.awssdk.services.ec2.model.DisassociateAddressRequest;
 import software.amazon.awssdk.services.ec2.model.DomainType;
 import software.amazon.awssdk.services.ec2.model.ReleaseAddressRequest;
-import software.amazon.awssdk.services.ec2.model.ReleaseAddressResponse;
 
 /**
  * Serves the operations on elastic IPs. They carry no traffic, so they come from a documentation
@@ -49,80 +54,87 @@ final class ElasticIps {
 
     static void serve(Ec2Operations ec2) {
         ec2.creates(
-                AllocateAddressRequest.class,
-                "Domain NetworkBorderGroup",
-                "eipalloc",
-                (edit, _, id) -> allocate(edit, id),
-                (scope, id) -> {
-                    Address address = LISTING.one(scope, id);
-                    return AllocateAddressResponse.builder()
-                            .allocationId(id)
-                            .publicIp(address.publicIp())
-                            .domain(address.domain())
-                            .publicIpv4Pool(address.publicIpv4Pool())
-                            .networkBorderGroup(address.networkBorderGroup())
-                            .build();
-                });
+                        AllocateAddressRequest.class,
+                        "Domain NetworkBorderGroup",
+                        "eipalloc",
+                        (edit, _, id) -> allocate(edit, id),
+                        (scope, id) ->
+                                ModelCopy.into(
+                                                AllocateAddressResponse.builder(),
+                                                LISTING.one(scope, id))
+                                        .build())
+                .withoutEffect("Domain", "NetworkBorderGroup");
         ec2.writes(
-                ReleaseAddressRequest.class,
-                "AllocationId! NetworkBorderGroup",
-                (edit, request) -> {
-                    Ec2Errors.require(
-                            edit.model(ADDRESSES, request.allocationId()).associationId() == null,
-                            "InvalidIPAddress.InUse",
-                            "The address is in use by a NAT gateway.");
-                    edit.delete(ADDRESSES, request.allocationId());
-                },
-                ReleaseAddressResponse.builder().build());
+                        ReleaseAddressRequest.class,
+                        "AllocationId! NetworkBorderGroup",
+                        ElasticIps::releaseAddress)
+                .on(ADDRESS)
+                .withoutEffect("NetworkBorderGroup");
         ec2.reads(
-                DisassociateAddressRequest.class,
-                "AssociationId!",
-                (scope, request) -> {
-                    boolean exists =
-                            scope.all(ADDRESSES)
-                                    .anyMatch(
-                                            row ->
-                                                    request.associationId()
-                                                            .equals(row.model().associationId()));
-                    throw exists
-                            ? AwsErrors.of(
-                                    "OperationNotPermitted",
-                                    "The address is in use by a NAT gateway; delete the gateway.")
-                            : AwsErrors.of(
-                                    "InvalidAssociationID.NotFound",
-                                    "The association ID '"
-                                            + request.associationId()
-                                            + "' does not exist");
-                });
+                        DisassociateAddressRequest.class,
+                        "AssociationId!",
+                        ElasticIps::disassociateAddress)
+                .level(Operation.Level.WRITE)
+                .on(
+                        ADDRESS,
+                        byAssociation(
+                                ADDRESS, row -> Stream.ofNullable(row.model().associationId())));
         ec2.reads(
                 DescribeAddressesRequest.class,
                 "AllocationIds PublicIps",
-                (scope, request) -> {
-                    var ids = new ArrayList<>(request.allocationIds());
-                    request.publicIps().forEach(ip -> ids.add(allocationOf(scope, ip)));
-                    return DescribeAddressesResponse.builder()
-                            .addresses(LISTING.page(scope, request, ids).rows())
-                            .build();
-                });
+                ElasticIps::describeAddresses);
         ec2.reads(
-                DescribeAddressesAttributeRequest.class,
-                "AllocationIds Attribute",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.allocationIds());
-                    return DescribeAddressesAttributeResponse.builder()
-                            .addresses(
-                                    page.rows().stream()
-                                            .map(
-                                                    row ->
-                                                            AddressAttribute.builder()
-                                                                    .allocationId(
-                                                                            row.allocationId())
-                                                                    .publicIp(row.publicIp())
-                                                                    .build())
-                                            .toList())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                        DescribeAddressesAttributeRequest.class,
+                        "AllocationIds Attribute",
+                        ElasticIps::describeAddressesAttribute)
+                .withoutEffect("Attribute");
+    }
+
+    private static void releaseAddress(Edit edit, ReleaseAddressRequest request) {
+        Ec2Errors.require(
+                edit.model(ADDRESSES, request.allocationId()).associationId() == null,
+                "InvalidIPAddress.InUse",
+                "The address is in use by a NAT gateway.");
+        edit.delete(ADDRESSES, request.allocationId());
+    }
+
+    private static SdkPojo disassociateAddress(Scope scope, DisassociateAddressRequest request) {
+        boolean exists =
+                scope.all(ADDRESSES)
+                        .anyMatch(
+                                row -> request.associationId().equals(row.model().associationId()));
+        throw exists
+                ? AwsErrors.of(
+                        "OperationNotPermitted",
+                        "The address is in use by a NAT gateway; delete the gateway.")
+                : AwsErrors.of(
+                        "InvalidAssociationID.NotFound",
+                        "The association ID '" + request.associationId() + "' does not exist");
+    }
+
+    private static SdkPojo describeAddresses(Scope scope, DescribeAddressesRequest request) {
+        var ids = new ArrayList<>(request.allocationIds());
+        request.publicIps().forEach(ip -> ids.add(allocationOf(scope, ip)));
+        return DescribeAddressesResponse.builder()
+                .addresses(LISTING.page(scope, request, ids).rows())
+                .build();
+    }
+
+    private static SdkPojo describeAddressesAttribute(
+            Scope scope, DescribeAddressesAttributeRequest request) {
+        var page = LISTING.page(scope, request, request.allocationIds());
+        return DescribeAddressesAttributeResponse.builder()
+                .addresses(
+                        page.rows().stream()
+                                .map(
+                                        row ->
+                                                AddressAttribute.builder()
+                                                        .allocationId(row.allocationId())
+                                                        .publicIp(row.publicIp())
+                                                        .build())
+                                .toList())
+                .nextToken(page.nextToken())
+                .build();
     }
 
     private static void allocate(Edit edit, String id) {

@@ -1,7 +1,10 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+
 import io.gantry.common.model.Wildcard;
 import io.gantry.control.aws.Pages;
+import io.gantry.control.aws.api.Paging;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +22,7 @@ import software.amazon.awssdk.services.ec2.model.Tag;
  * with any of its values.
  */
 final class Filters<S> {
-    private static final int MAX_PAGE = 1_000;
+    static final Paging PAGING = new Paging(Integer.MAX_VALUE, 1_000, INVALID, INVALID);
     private static final int MAX_VALUES = 200;
     private static final int MAX_VALUE_LENGTH = 256;
 
@@ -67,14 +70,7 @@ final class Filters<S> {
                 "FilterLimitExceeded",
                 "The maximum number of filter values is " + MAX_VALUES);
         List<Predicate<S>> tests = filters.stream().map(this::compile).toList();
-        var pages =
-                Pages.of(
-                        Ec2Errors::invalid,
-                        Integer.MAX_VALUE,
-                        MAX_PAGE,
-                        Members.get(request, "MaxResults", Integer.class),
-                        Members.get(request, "NextToken", String.class),
-                        filters);
+        var pages = PAGING.of(request);
         String last = pages.last(key -> key);
         return pages.cut(
                 rows.filter(row -> last == null || id.apply(row).compareTo(last) > 0)
@@ -89,7 +85,7 @@ final class Filters<S> {
                         ? tagValues(name.substring("tag:".length()))
                         : byName.get(name);
         if (values == null) {
-            throw Ec2Errors.invalid(
+            throw INVALID.apply(
                     "The filter '"
                             + name
                             + "' is invalid. Supported: tag:KEY, "

@@ -1,5 +1,8 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Resources.INTERNET_GATEWAY;
+import static io.gantry.control.services.ec2.api.Ec2Resources.VPC;
 import static io.gantry.control.services.ec2.core.Ec2State.INTERFACES;
 import static io.gantry.control.services.ec2.core.Ec2State.INTERNET_GATEWAYS;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
@@ -8,15 +11,11 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.VpcRows;
 import java.util.List;
 import software.amazon.awssdk.services.ec2.model.AttachInternetGatewayRequest;
-import software.amazon.awssdk.services.ec2.model.AttachInternetGatewayResponse;
 import software.amazon.awssdk.services.ec2.model.CreateInternetGatewayRequest;
 import software.amazon.awssdk.services.ec2.model.CreateInternetGatewayResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteInternetGatewayRequest;
-import software.amazon.awssdk.services.ec2.model.DeleteInternetGatewayResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeInternetGatewaysRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeInternetGatewaysResponse;
 import software.amazon.awssdk.services.ec2.model.DetachInternetGatewayRequest;
-import software.amazon.awssdk.services.ec2.model.DetachInternetGatewayResponse;
 import software.amazon.awssdk.services.ec2.model.InternetGateway;
 import software.amazon.awssdk.services.ec2.model.InternetGatewayAttachment;
 
@@ -61,39 +60,36 @@ final class InternetGateways {
                                 .internetGateway(LISTING.one(scope, id))
                                 .build());
         ec2.writes(
-                DeleteInternetGatewayRequest.class,
-                "InternetGatewayId!",
-                (edit, request) -> {
-                    String id = request.internetGatewayId();
-                    Ec2Errors.require(
-                            edit.model(INTERNET_GATEWAYS, id).attachments().isEmpty(),
-                            "DependencyViolation",
-                            "The internetGateway '"
-                                    + id
-                                    + "' has dependencies and cannot be deleted.");
-                    edit.delete(INTERNET_GATEWAYS, id);
-                },
-                DeleteInternetGatewayResponse.builder().build());
+                        DeleteInternetGatewayRequest.class,
+                        "InternetGatewayId!",
+                        InternetGateways::deleteInternetGateway)
+                .on(INTERNET_GATEWAY);
         ec2.writes(
-                AttachInternetGatewayRequest.class,
-                "InternetGatewayId! VpcId!",
-                InternetGateways::attach,
-                AttachInternetGatewayResponse.builder().build());
+                        AttachInternetGatewayRequest.class,
+                        "InternetGatewayId! VpcId!",
+                        InternetGateways::attach)
+                .on(INTERNET_GATEWAY)
+                .on(VPC);
         ec2.writes(
-                DetachInternetGatewayRequest.class,
-                "InternetGatewayId! VpcId!",
-                InternetGateways::detach,
-                DetachInternetGatewayResponse.builder().build());
-        ec2.reads(
+                        DetachInternetGatewayRequest.class,
+                        "InternetGatewayId! VpcId!",
+                        InternetGateways::detach)
+                .on(INTERNET_GATEWAY)
+                .on(VPC);
+        ec2.lists(
                 DescribeInternetGatewaysRequest.class,
                 "InternetGatewayIds",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.internetGatewayIds());
-                    return DescribeInternetGatewaysResponse.builder()
-                            .internetGateways(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                LISTING,
+                "InternetGateways");
+    }
+
+    private static void deleteInternetGateway(Edit edit, DeleteInternetGatewayRequest request) {
+        String id = request.internetGatewayId();
+        Ec2Errors.require(
+                edit.model(INTERNET_GATEWAYS, id).attachments().isEmpty(),
+                "DependencyViolation",
+                "The internetGateway '" + id + "' has dependencies and cannot be deleted.");
+        edit.delete(INTERNET_GATEWAYS, id);
     }
 
     private static void attach(Edit edit, AttachInternetGatewayRequest request) {
@@ -104,9 +100,8 @@ final class InternetGateways {
                 row.model().attachments().isEmpty(),
                 "Resource.AlreadyAssociated",
                 "resource " + row.id() + " is already attached to a network");
-        Ec2Errors.require(
+        INVALID.unless(
                 edit.scope().inVpc(INTERNET_GATEWAYS, vpcId).findAny().isEmpty(),
-                "InvalidParameterValue",
                 "Network " + vpcId + " already has an internet gateway attached");
         edit.put(
                 row.withModel(VpcRows.attachedGateway(vpcId))

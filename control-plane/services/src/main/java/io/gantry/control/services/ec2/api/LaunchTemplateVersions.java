@@ -1,5 +1,7 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Resources.TEMPLATE;
 import static io.gantry.control.services.ec2.api.LaunchTemplates.NAMED;
 import static io.gantry.control.services.ec2.core.LaunchTemplateRows.TEMPLATES;
 import static io.gantry.control.services.ec2.core.LaunchTemplateRows.VERSIONS;
@@ -44,39 +46,43 @@ final class LaunchTemplateVersions {
 
     static void serve(Ec2Operations ec2) {
         ec2.writes(
-                CreateLaunchTemplateVersionRequest.class,
-                NAMED + "LaunchTemplateData! SourceVersion VersionDescription",
-                LaunchTemplateVersions::create,
-                (scope, ids) ->
-                        CreateLaunchTemplateVersionResponse.builder()
-                                .launchTemplateVersion(
-                                        render(scope, scope.get(VERSIONS, ids.getFirst()).model()))
-                                .build());
+                        CreateLaunchTemplateVersionRequest.class,
+                        NAMED + "LaunchTemplateData! SourceVersion VersionDescription",
+                        LaunchTemplateVersions::create,
+                        LaunchTemplateVersions::createLaunchTemplateVersionResponse)
+                .on(TEMPLATE, Ec2Resources::templateIds);
         ec2.writes(
-                DeleteLaunchTemplateVersionsRequest.class,
-                NAMED + "Versions!",
-                LaunchTemplateVersions::delete,
-                (_, results) ->
-                        DeleteLaunchTemplateVersionsResponse.builder()
-                                .successfullyDeletedLaunchTemplateVersions(
-                                        results.stream()
-                                                .skip(1)
-                                                .map(
-                                                        number ->
-                                                                DeleteLaunchTemplateVersionsResponseSuccessItem
-                                                                        .builder()
-                                                                        .launchTemplateId(
-                                                                                results.getFirst())
-                                                                        .versionNumber(
-                                                                                Long.valueOf(
-                                                                                        number))
-                                                                        .build())
-                                                .toList())
-                                .build());
+                        DeleteLaunchTemplateVersionsRequest.class,
+                        NAMED + "Versions!",
+                        LaunchTemplateVersions::delete,
+                        (_, results) -> deleteLaunchTemplateVersionsResponse(results))
+                .on(TEMPLATE, Ec2Resources::templateIds);
         ec2.reads(
                 DescribeLaunchTemplateVersionsRequest.class,
                 NAMED + "Versions MinVersion MaxVersion",
                 LaunchTemplateVersions::describe);
+    }
+
+    private static SdkPojo createLaunchTemplateVersionResponse(Scope scope, List<String> ids) {
+        return CreateLaunchTemplateVersionResponse.builder()
+                .launchTemplateVersion(render(scope, scope.get(VERSIONS, ids.getFirst()).model()))
+                .build();
+    }
+
+    private static SdkPojo deleteLaunchTemplateVersionsResponse(List<String> results) {
+        return DeleteLaunchTemplateVersionsResponse.builder()
+                .successfullyDeletedLaunchTemplateVersions(
+                        results.stream()
+                                .skip(1)
+                                .map(
+                                        number ->
+                                                DeleteLaunchTemplateVersionsResponseSuccessItem
+                                                        .builder()
+                                                        .launchTemplateId(results.getFirst())
+                                                        .versionNumber(Long.valueOf(number))
+                                                        .build())
+                                .toList())
+                .build();
     }
 
     static LaunchTemplateVersion get(
@@ -149,9 +155,8 @@ final class LaunchTemplateVersions {
         edit.result(row.id());
         for (String given : request.versions()) {
             LaunchTemplateVersion version = get(edit.scope(), row, given);
-            Ec2Errors.require(
+            INVALID.unless(
                     !version.versionNumber().equals(row.model().defaultVersionNumber()),
-                    "InvalidParameterValue",
                     "The default version cannot be deleted. Change the default version, or delete the launch template.");
             edit.delete(VERSIONS, idOf(version));
             edit.result(version.versionNumber().toString());
@@ -187,10 +192,7 @@ final class LaunchTemplateVersions {
         if (text == null) {
             return fallback;
         }
-        Ec2Errors.require(
-                text.matches("[0-9]{1,9}"),
-                "InvalidParameterValue",
-                "MinVersion and MaxVersion must be numbers.");
+        INVALID.unless(text.matches("[0-9]{1,9}"), "MinVersion and MaxVersion must be numbers.");
         return Long.parseLong(text);
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Resources.TEMPLATE;
 import static io.gantry.control.services.ec2.core.LaunchTemplateRows.TEMPLATES;
 import static io.gantry.control.services.ec2.core.LaunchTemplateRows.VERSIONS;
 
@@ -8,6 +9,7 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.resource.Resource;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.List;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.CreateLaunchTemplateRequest;
 import software.amazon.awssdk.services.ec2.model.CreateLaunchTemplateResponse;
@@ -51,38 +53,45 @@ final class LaunchTemplates {
                                 .launchTemplate(LISTING.one(scope, id))
                                 .build());
         ec2.writes(
-                ModifyLaunchTemplateRequest.class,
-                NAMED + "DefaultVersion",
-                LaunchTemplates::modify,
-                (scope, ids) ->
-                        ModifyLaunchTemplateResponse.builder()
-                                .launchTemplate(LISTING.one(scope, ids.getFirst()))
-                                .build());
+                        ModifyLaunchTemplateRequest.class,
+                        NAMED + "DefaultVersion",
+                        LaunchTemplates::modify,
+                        (scope, ids) ->
+                                ModifyLaunchTemplateResponse.builder()
+                                        .launchTemplate(LISTING.one(scope, ids.getFirst()))
+                                        .build())
+                .on(TEMPLATE, Ec2Resources::templateIds);
         ec2.writes(
-                DeleteLaunchTemplateRequest.class,
-                NAMED,
-                LaunchTemplates::delete,
-                (_, results) ->
-                        DeleteLaunchTemplateResponse.builder()
-                                .launchTemplate(
-                                        template ->
-                                                template.launchTemplateId(results.getFirst())
-                                                        .launchTemplateName(results.getLast()))
-                                .build());
+                        DeleteLaunchTemplateRequest.class,
+                        NAMED,
+                        LaunchTemplates::delete,
+                        (_, results) -> deleteLaunchTemplateResponse(results))
+                .on(TEMPLATE, Ec2Resources::templateIds);
         ec2.reads(
                 DescribeLaunchTemplatesRequest.class,
                 "LaunchTemplateIds LaunchTemplateNames",
-                (scope, request) -> {
-                    var ids = new ArrayList<>(request.launchTemplateIds());
-                    request.launchTemplateNames()
-                            .forEach(name -> ids.add(byName(scope, name).id()));
-                    var page = LISTING.page(scope, request, ids);
-                    return DescribeLaunchTemplatesResponse.builder()
-                            .launchTemplates(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                LaunchTemplates::describeLaunchTemplates);
         LaunchTemplateVersions.serve(ec2);
+    }
+
+    private static SdkPojo deleteLaunchTemplateResponse(List<String> results) {
+        return DeleteLaunchTemplateResponse.builder()
+                .launchTemplate(
+                        template ->
+                                template.launchTemplateId(results.getFirst())
+                                        .launchTemplateName(results.getLast()))
+                .build();
+    }
+
+    private static SdkPojo describeLaunchTemplates(
+            Scope scope, DescribeLaunchTemplatesRequest request) {
+        var ids = new ArrayList<>(request.launchTemplateIds());
+        request.launchTemplateNames().forEach(name -> ids.add(byName(scope, name).id()));
+        var page = LISTING.page(scope, request, ids);
+        return DescribeLaunchTemplatesResponse.builder()
+                .launchTemplates(page.rows())
+                .nextToken(page.nextToken())
+                .build();
     }
 
     /** The template that a request names. */

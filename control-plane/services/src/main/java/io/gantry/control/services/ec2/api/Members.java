@@ -1,9 +1,10 @@
 package io.gantry.control.services.ec2.api;
 
 import io.gantry.control.aws.RequestMembers;
-import java.util.HashSet;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.SdkModels;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkField;
@@ -15,46 +16,34 @@ final class Members {
     private static final Set<String> COMMON =
             Set.of(
                     "DryRun",
+                    "Filter",
                     "Filters",
                     "MaxResults",
                     "NextToken",
                     "TagSpecifications",
                     "ClientToken");
 
-    private final Set<String> accepted = new HashSet<>(COMMON);
-    private final Set<String> required = new HashSet<>();
+    private Members() {}
 
-    /** Takes the accepted names, separated by spaces; {@code !} follows a required one. */
-    Members(String names) {
-        for (String word : names.split(" ", -1)) {
-            String name = word.replace("!", "");
-            accepted.add(name);
-            if (word.endsWith("!")) {
-                required.add(name);
+    /** Declares the accepted names, separated by spaces; {@code !} follows a required one. */
+    static <Q extends SdkPojo> Operation<Q> declare(Operation<Q> operation, String names) {
+        List<String> words = List.of(names.split(" ", -1));
+        for (SdkField<?> field : SdkModels.of(operation.type(), Map.of()).sdkFields()) {
+            String name = field.memberName();
+            if (words.contains(name + '!')) {
+                operation.validates(request -> requireSet(field, request));
+            } else if (!words.contains(name) && !COMMON.contains(name)) {
+                operation.rejects(name);
             }
         }
+        return operation;
     }
 
-    /** Rejects a request that lacks a required member, or sets one that would be ignored. */
-    void validate(SdkPojo request) {
-        for (SdkField<?> field : request.sdkFields()) {
-            if (!accepted.contains(field.memberName())
-                    && isSet(field, request)
-                    && !Objects.equals(field.getValueOrDefault(request), false)) {
-                throw Ec2Errors.unsupported(
-                        "Gantry does not support the parameter " + field.memberName() + '.');
-            }
-        }
-        for (SdkField<?> field : request.sdkFields()) {
-            if (required.contains(field.memberName()) && !isSet(field, request)) {
-                throw Ec2Errors.missing(field.memberName());
-            }
-        }
-    }
-
-    private static boolean isSet(SdkField<?> field, SdkPojo request) {
+    private static void requireSet(SdkField<?> field, SdkPojo request) {
         Object value = field.getValueOrDefault(request);
-        return value != null && !value.equals("") && !value.equals(List.of());
+        if (value == null || value.equals("") || value.equals(List.of())) {
+            throw Ec2Errors.missing(field.memberName());
+        }
     }
 
     /** A member; null if it is not set or the request has no such member. */

@@ -1,5 +1,8 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
+import static io.gantry.control.services.ec2.api.Ec2Resources.NAT_GATEWAY;
+import static io.gantry.control.services.ec2.api.Ec2Resources.onIds;
 import static io.gantry.control.services.ec2.core.Ec2State.ADDRESSES;
 import static io.gantry.control.services.ec2.core.Ec2State.INTERFACES;
 import static io.gantry.control.services.ec2.core.Ec2State.NAT_GATEWAYS;
@@ -22,7 +25,6 @@ import software.amazon.awssdk.services.ec2.model.CreateNatGatewayResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteNatGatewayRequest;
 import software.amazon.awssdk.services.ec2.model.DeleteNatGatewayResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeNatGatewaysRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeNatGatewaysResponse;
 import software.amazon.awssdk.services.ec2.model.NatGateway;
 import software.amazon.awssdk.services.ec2.model.NatGatewayAddress;
 import software.amazon.awssdk.services.ec2.model.NatGatewayAddressStatus;
@@ -53,30 +55,27 @@ final class NatGateways {
 
     static void serve(Ec2Operations ec2) {
         ec2.creates(
-                CreateNatGatewayRequest.class,
-                "SubnetId! AllocationId ConnectivityType AvailabilityMode",
-                "nat",
-                NatGateways::create,
-                (scope, id) ->
-                        CreateNatGatewayResponse.builder()
-                                .natGateway(LISTING.one(scope, id))
-                                .build());
+                        CreateNatGatewayRequest.class,
+                        "SubnetId! AllocationId ConnectivityType AvailabilityMode",
+                        "nat",
+                        NatGateways::create,
+                        (scope, id) ->
+                                CreateNatGatewayResponse.builder()
+                                        .natGateway(LISTING.one(scope, id))
+                                        .build())
+                .alsoNeeds(onIds("SubnetId", "AllocationId"))
+                .restricts("ConnectivityType", "public")
+                .restricts("AvailabilityMode", "zonal");
         ec2.writes(
-                DeleteNatGatewayRequest.class,
-                "NatGatewayId!",
-                NatGateways::delete,
-                (_, ids) ->
-                        DeleteNatGatewayResponse.builder().natGatewayId(ids.getFirst()).build());
-        ec2.reads(
-                DescribeNatGatewaysRequest.class,
-                "NatGatewayIds Filter",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.natGatewayIds());
-                    return DescribeNatGatewaysResponse.builder()
-                            .natGateways(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                        DeleteNatGatewayRequest.class,
+                        "NatGatewayId!",
+                        NatGateways::delete,
+                        (_, ids) ->
+                                DeleteNatGatewayResponse.builder()
+                                        .natGatewayId(ids.getFirst())
+                                        .build())
+                .on(NAT_GATEWAY);
+        ec2.lists(DescribeNatGatewaysRequest.class, "NatGatewayIds", LISTING, "NatGateways");
     }
 
     private static void create(Edit edit, CreateNatGatewayRequest request, String id) {
@@ -84,7 +83,7 @@ final class NatGateways {
                         .equals("public")
                 || !Objects.requireNonNullElse(request.availabilityModeAsString(), "zonal")
                         .equals("zonal")) {
-            throw Ec2Errors.unsupported("Gantry supports only public, zonal NAT gateways.");
+            throw UNSUPPORTED.apply("Gantry supports only public, zonal NAT gateways.");
         }
         String allocation = request.allocationId();
         if (allocation == null) {

@@ -1,5 +1,10 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
+import static io.gantry.control.services.ec2.api.Ec2Resources.NETWORK_ACL;
+import static io.gantry.control.services.ec2.api.Ec2Resources.byAssociation;
+import static io.gantry.control.services.ec2.api.Ec2Resources.onIds;
 import static io.gantry.control.services.ec2.core.Ec2State.NETWORK_ACLS;
 import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
@@ -14,24 +19,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.CreateNetworkAclEntryRequest;
-import software.amazon.awssdk.services.ec2.model.CreateNetworkAclEntryResponse;
 import software.amazon.awssdk.services.ec2.model.CreateNetworkAclRequest;
 import software.amazon.awssdk.services.ec2.model.CreateNetworkAclResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteNetworkAclEntryRequest;
-import software.amazon.awssdk.services.ec2.model.DeleteNetworkAclEntryResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteNetworkAclRequest;
-import software.amazon.awssdk.services.ec2.model.DeleteNetworkAclResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeNetworkAclsRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeNetworkAclsResponse;
 import software.amazon.awssdk.services.ec2.model.NetworkAcl;
 import software.amazon.awssdk.services.ec2.model.NetworkAclAssociation;
 import software.amazon.awssdk.services.ec2.model.NetworkAclEntry;
 import software.amazon.awssdk.services.ec2.model.ReplaceNetworkAclAssociationRequest;
 import software.amazon.awssdk.services.ec2.model.ReplaceNetworkAclAssociationResponse;
 import software.amazon.awssdk.services.ec2.model.ReplaceNetworkAclEntryRequest;
-import software.amazon.awssdk.services.ec2.model.ReplaceNetworkAclEntryResponse;
 import software.amazon.awssdk.services.ec2.model.RuleAction;
 
 /**
@@ -70,73 +71,71 @@ final class NetworkAcls {
 
     static void serve(Ec2Operations ec2) {
         ec2.creates(
-                CreateNetworkAclRequest.class,
-                "VpcId!",
-                "acl",
-                (edit, request, id) ->
-                        edit.create(
-                                VpcRows.networkAcl(
-                                        id, edit.scope().get(VPCS, request.vpcId()).id(), false)),
-                (scope, id) ->
-                        CreateNetworkAclResponse.builder()
-                                .networkAcl(LISTING.one(scope, id))
-                                .build());
+                        CreateNetworkAclRequest.class,
+                        "VpcId!",
+                        "acl",
+                        (edit, request, id) ->
+                                edit.create(
+                                        VpcRows.networkAcl(
+                                                id,
+                                                edit.scope().get(VPCS, request.vpcId()).id(),
+                                                false)),
+                        (scope, id) ->
+                                CreateNetworkAclResponse.builder()
+                                        .networkAcl(LISTING.one(scope, id))
+                                        .build())
+                .alsoNeeds(onIds("VpcId"));
+        ec2.writes(DeleteNetworkAclRequest.class, "NetworkAclId!", NetworkAcls::delete)
+                .on(NETWORK_ACL);
+        ec2.lists(DescribeNetworkAclsRequest.class, "NetworkAclIds", LISTING, "NetworkAcls");
         ec2.writes(
-                DeleteNetworkAclRequest.class,
-                "NetworkAclId!",
-                NetworkAcls::delete,
-                DeleteNetworkAclResponse.builder().build());
-        ec2.reads(
-                DescribeNetworkAclsRequest.class,
-                "NetworkAclIds",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.networkAclIds());
-                    return DescribeNetworkAclsResponse.builder()
-                            .networkAcls(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                        CreateNetworkAclEntryRequest.class,
+                        ENTRY_MEMBERS,
+                        (edit, request) -> addEntry(edit, request.networkAclId(), entry(request)))
+                .on(NETWORK_ACL)
+                .withoutEffect("PortRange", "IcmpTypeCode", "Ipv6CidrBlock")
+                .restricts("RuleAction", "allow")
+                .restricts("Protocol", "-1")
+                .restricts("CidrBlock", IpRange.ANYWHERE);
         ec2.writes(
-                CreateNetworkAclEntryRequest.class,
-                ENTRY_MEMBERS,
-                (edit, request) -> addEntry(edit, request.networkAclId(), entry(request)),
-                CreateNetworkAclEntryResponse.builder().build());
+                        ReplaceNetworkAclEntryRequest.class,
+                        ENTRY_MEMBERS,
+                        NetworkAcls::replaceNetworkAclEntry)
+                .on(NETWORK_ACL)
+                .withoutEffect("PortRange", "IcmpTypeCode", "Ipv6CidrBlock")
+                .restricts("RuleAction", "allow")
+                .restricts("Protocol", "-1")
+                .restricts("CidrBlock", IpRange.ANYWHERE);
         ec2.writes(
-                ReplaceNetworkAclEntryRequest.class,
-                ENTRY_MEMBERS,
-                (edit, request) -> {
-                    removeEntry(
-                            edit, request.networkAclId(), request.ruleNumber(), request.egress());
-                    addEntry(edit, request.networkAclId(), entry(request));
-                },
-                ReplaceNetworkAclEntryResponse.builder().build());
+                        DeleteNetworkAclEntryRequest.class,
+                        "NetworkAclId! RuleNumber! Egress!",
+                        NetworkAcls::deleteNetworkAclEntry)
+                .on(NETWORK_ACL);
         ec2.writes(
-                DeleteNetworkAclEntryRequest.class,
-                "NetworkAclId! RuleNumber! Egress!",
-                (edit, request) ->
-                        removeEntry(
-                                edit,
-                                request.networkAclId(),
-                                request.ruleNumber(),
-                                request.egress()),
-                DeleteNetworkAclEntryResponse.builder().build());
-        ec2.writes(
-                ReplaceNetworkAclAssociationRequest.class,
-                "AssociationId! NetworkAclId!",
-                NetworkAcls::replaceAssociation,
-                (_, ids) ->
-                        ReplaceNetworkAclAssociationResponse.builder()
-                                .newAssociationId(ids.getFirst())
-                                .build());
+                        ReplaceNetworkAclAssociationRequest.class,
+                        "AssociationId! NetworkAclId!",
+                        NetworkAcls::replaceAssociation,
+                        (_, ids) ->
+                                ReplaceNetworkAclAssociationResponse.builder()
+                                        .newAssociationId(ids.getFirst())
+                                        .build())
+                .on(NETWORK_ACL)
+                .on(NETWORK_ACL, byAssociation(NETWORK_ACL, NetworkAcls::associationIds));
+    }
+
+    private static void replaceNetworkAclEntry(Edit edit, ReplaceNetworkAclEntryRequest request) {
+        removeEntry(edit, request.networkAclId(), request.ruleNumber(), request.egress());
+        addEntry(edit, request.networkAclId(), entry(request));
+    }
+
+    private static void deleteNetworkAclEntry(Edit edit, DeleteNetworkAclEntryRequest request) {
+        removeEntry(edit, request.networkAclId(), request.ruleNumber(), request.egress());
     }
 
     private static void delete(Edit edit, DeleteNetworkAclRequest request) {
         String id = request.networkAclId();
         NetworkAcl acl = edit.model(NETWORK_ACLS, id);
-        Ec2Errors.require(
-                !acl.isDefault(),
-                "InvalidParameterValue",
-                "cannot delete default network ACL " + id);
+        INVALID.unless(!acl.isDefault(), "cannot delete default network ACL " + id);
         Ec2Errors.require(
                 acl.associations().isEmpty(),
                 "DependencyViolation",
@@ -154,7 +153,7 @@ final class NetworkAcls {
         if (!"allow".equals(Members.get(request, "RuleAction", String.class))
                 || !"-1".equals(Members.get(request, "Protocol", String.class))
                 || (ipv4 != null && Ec2Errors.cidr(ipv4).prefix() != 0)) {
-            throw Ec2Errors.unsupported(
+            throw UNSUPPORTED.apply(
                     "Gantry does not enforce network ACLs, so an entry must allow all protocols for 0.0.0.0/0. Use security groups to restrict traffic.");
         }
         return NetworkAclEntry.builder()
@@ -168,9 +167,8 @@ final class NetworkAcls {
     }
 
     private static Predicate<NetworkAclEntry> numbered(int number, boolean egress) {
-        Ec2Errors.require(
+        INVALID.unless(
                 number >= 1 && number < VpcRows.FINAL_ACL_ENTRY,
-                "InvalidParameterValue",
                 "RuleNumber must be from 1 to 32766.");
         return entry -> entry.ruleNumber() == number && entry.egress() == egress;
     }
@@ -301,5 +299,10 @@ final class NetworkAcls {
                 .associations(List.copyOf(associations))
                 .tags(Tags.of(row))
                 .build();
+    }
+
+    private static Stream<String> associationIds(Resource<NetworkAcl> row) {
+        return row.model().associations().stream()
+                .map(NetworkAclAssociation::networkAclAssociationId);
     }
 }

@@ -10,7 +10,6 @@ import io.gantry.control.services.ec2.core.TaskInterface;
 import java.time.Instant;
 import software.amazon.awssdk.services.ec2.model.AttachmentStatus;
 import software.amazon.awssdk.services.ec2.model.DescribeNetworkInterfacesRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeNetworkInterfacesResponse;
 import software.amazon.awssdk.services.ec2.model.GroupIdentifier;
 import software.amazon.awssdk.services.ec2.model.NetworkInterface;
 import software.amazon.awssdk.services.ec2.model.NetworkInterfaceAssociation;
@@ -63,16 +62,11 @@ final class NetworkInterfaces {
     private NetworkInterfaces() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.reads(
+        ec2.lists(
                 DescribeNetworkInterfacesRequest.class,
                 "NetworkInterfaceIds",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.networkInterfaceIds());
-                    return DescribeNetworkInterfacesResponse.builder()
-                            .networkInterfaces(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                LISTING,
+                "NetworkInterfaces");
     }
 
     private static NetworkInterface render(Scope scope, Resource<TaskInterface> row) {

@@ -1,5 +1,7 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
 import static io.gantry.control.services.ec2.core.Ec2State.GROUPS;
 
 import io.gantry.control.kernel.resource.Resource;
@@ -33,7 +35,7 @@ final class Permissions {
     static List<SecurityGroupRule> split(
             Scope scope, Resource<SecurityGroup> group, boolean egress, IpPermission permission) {
         if (!permission.prefixListIds().isEmpty()) {
-            throw Ec2Errors.unsupported("Gantry does not support prefix lists.");
+            throw UNSUPPORTED.apply("Gantry does not support prefix lists.");
         }
         SecurityGroupRule traffic =
                 traffic(permission).groupId(group.id()).isEgress(egress).build();
@@ -98,25 +100,22 @@ final class Permissions {
         if (!PROTOCOL_NAMES.containsValue(protocol)
                 && !(protocol.matches("0|[1-9][0-9]{0,2}")
                         && Integer.parseInt(protocol) <= MAX_BYTE)) {
-            throw Ec2Errors.invalid(
-                    "Invalid value '" + given + "' for IP protocol. Unknown protocol.");
+            throw INVALID.apply("Invalid value '" + given + "' for IP protocol. Unknown protocol.");
         }
         var rule = SecurityGroupRule.builder().ipProtocol(protocol);
         int from = Objects.requireNonNullElse(permission.fromPort(), -1);
         int to = Objects.requireNonNullElse(permission.toPort(), -1);
         switch (protocol) {
             case "tcp", "udp" ->
-                    Ec2Errors.require(
+                    INVALID.unless(
                             from >= 0 && from <= to && to <= MAX_PORT,
-                            "InvalidParameterValue",
                             "TCP and UDP need FromPort and ToPort, in ascending order from 0 to "
                                     + MAX_PORT);
             case "icmp", "icmpv6" ->
-                    Ec2Errors.require(
+                    INVALID.unless(
                             Math.min(from, to) >= -1
                                     && Math.max(from, to) <= MAX_BYTE
                                     && (from != -1 || to == -1),
-                            "InvalidParameterValue",
                             "The ICMP type and code must be from -1 to 255, and type -1 needs code -1.");
             default -> {
                 return rule.fromPort(-1).toPort(-1);
@@ -126,9 +125,8 @@ final class Permissions {
     }
 
     static String ipv6(String cidr) {
-        Ec2Errors.require(
+        INVALID.unless(
                 !cidr.contains(".") && io.gantry.common.model.IpRange.block(cidr) != null,
-                "InvalidParameterValue",
                 "Value (" + cidr + ") is not a valid IPv6 CIDR block.");
         return cidr.toLowerCase(Locale.ROOT);
     }

@@ -1,5 +1,10 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Resources.ROUTE_TABLE;
+import static io.gantry.control.services.ec2.api.Ec2Resources.SUBNET;
+import static io.gantry.control.services.ec2.api.Ec2Resources.byAssociation;
+import static io.gantry.control.services.ec2.api.Ec2Resources.onIds;
 import static io.gantry.control.services.ec2.core.Ec2State.ROUTE_TABLES;
 import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
@@ -9,16 +14,15 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.VpcRows;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.AssociateRouteTableRequest;
 import software.amazon.awssdk.services.ec2.model.AssociateRouteTableResponse;
 import software.amazon.awssdk.services.ec2.model.CreateRouteTableRequest;
 import software.amazon.awssdk.services.ec2.model.CreateRouteTableResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteRouteTableRequest;
-import software.amazon.awssdk.services.ec2.model.DeleteRouteTableResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeRouteTablesRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeRouteTablesResponse;
 import software.amazon.awssdk.services.ec2.model.DisassociateRouteTableRequest;
-import software.amazon.awssdk.services.ec2.model.DisassociateRouteTableResponse;
 import software.amazon.awssdk.services.ec2.model.ReplaceRouteTableAssociationRequest;
 import software.amazon.awssdk.services.ec2.model.ReplaceRouteTableAssociationResponse;
 import software.amazon.awssdk.services.ec2.model.Route;
@@ -70,68 +74,72 @@ final class RouteTables {
 
     static void serve(Ec2Operations ec2) {
         ec2.creates(
-                CreateRouteTableRequest.class,
-                "VpcId!",
-                "rtb",
-                (edit, request, id) ->
-                        edit.create(
-                                VpcRows.inVpc(
-                                        edit.scope().get(VPCS, request.vpcId()).id(),
-                                        id,
-                                        RouteTable.builder().vpcId(request.vpcId()).build())),
-                (scope, id) ->
-                        CreateRouteTableResponse.builder()
-                                .routeTable(LISTING.one(scope, id))
-                                .build());
+                        CreateRouteTableRequest.class,
+                        "VpcId!",
+                        "rtb",
+                        RouteTables::createRouteTable,
+                        (scope, id) ->
+                                CreateRouteTableResponse.builder()
+                                        .routeTable(LISTING.one(scope, id))
+                                        .build())
+                .alsoNeeds(onIds("VpcId"));
+        ec2.writes(DeleteRouteTableRequest.class, "RouteTableId!", RouteTables::delete)
+                .on(ROUTE_TABLE);
+        ec2.lists(DescribeRouteTablesRequest.class, "RouteTableIds", LISTING, "RouteTables");
         ec2.writes(
-                DeleteRouteTableRequest.class,
-                "RouteTableId!",
-                RouteTables::delete,
-                DeleteRouteTableResponse.builder().build());
-        ec2.reads(
-                DescribeRouteTablesRequest.class,
-                "RouteTableIds",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.routeTableIds());
-                    return DescribeRouteTablesResponse.builder()
-                            .routeTables(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                        AssociateRouteTableRequest.class,
+                        "RouteTableId! SubnetId!",
+                        RouteTables::associate,
+                        (_, ids) -> associateRouteTableResponse(ids))
+                .on(ROUTE_TABLE)
+                .on(SUBNET);
         ec2.writes(
-                AssociateRouteTableRequest.class,
-                "RouteTableId! SubnetId!",
-                RouteTables::associate,
-                (_, ids) ->
-                        AssociateRouteTableResponse.builder()
-                                .associationId(ids.getFirst())
-                                .associationState(ASSOCIATED)
-                                .build());
+                        DisassociateRouteTableRequest.class,
+                        "AssociationId!",
+                        RouteTables::disassociateRouteTable)
+                .on(ROUTE_TABLE, byAssociation(ROUTE_TABLE, RouteTables::associationIds));
         ec2.writes(
-                DisassociateRouteTableRequest.class,
-                "AssociationId!",
-                (edit, request) -> {
-                    Association old = find(edit.scope(), request.associationId());
-                    Ec2Errors.require(
-                            !old.link().main(),
-                            "InvalidParameterValue",
-                            "The main route table cannot be disassociated.");
-                    disassociate(edit, old.vpcId(), old.link()::equals);
-                },
-                DisassociateRouteTableResponse.builder().build());
-        ec2.writes(
-                ReplaceRouteTableAssociationRequest.class,
-                "AssociationId! RouteTableId!",
-                (edit, request) -> {
-                    Association old = find(edit.scope(), request.associationId());
-                    disassociate(edit, old.vpcId(), old.link()::equals);
-                    add(edit, request.routeTableId(), old.vpcId(), old.link().toBuilder());
-                },
-                (_, ids) ->
-                        ReplaceRouteTableAssociationResponse.builder()
-                                .newAssociationId(ids.getFirst())
-                                .associationState(ASSOCIATED)
-                                .build());
+                        ReplaceRouteTableAssociationRequest.class,
+                        "AssociationId! RouteTableId!",
+                        RouteTables::replaceRouteTableAssociation,
+                        (_, ids) -> replaceRouteTableAssociationResponse(ids))
+                .on(ROUTE_TABLE)
+                .on(ROUTE_TABLE, byAssociation(ROUTE_TABLE, RouteTables::associationIds));
+    }
+
+    private static void createRouteTable(Edit edit, CreateRouteTableRequest request, String id) {
+        edit.create(
+                VpcRows.inVpc(
+                        edit.scope().get(VPCS, request.vpcId()).id(),
+                        id,
+                        RouteTable.builder().vpcId(request.vpcId()).build()));
+    }
+
+    private static SdkPojo associateRouteTableResponse(List<String> ids) {
+        return AssociateRouteTableResponse.builder()
+                .associationId(ids.getFirst())
+                .associationState(ASSOCIATED)
+                .build();
+    }
+
+    private static void disassociateRouteTable(Edit edit, DisassociateRouteTableRequest request) {
+        Association old = find(edit.scope(), request.associationId());
+        INVALID.unless(!old.link().main(), "The main route table cannot be disassociated.");
+        disassociate(edit, old.vpcId(), old.link()::equals);
+    }
+
+    private static SdkPojo replaceRouteTableAssociationResponse(List<String> ids) {
+        return ReplaceRouteTableAssociationResponse.builder()
+                .newAssociationId(ids.getFirst())
+                .associationState(ASSOCIATED)
+                .build();
+    }
+
+    private static void replaceRouteTableAssociation(
+            Edit edit, ReplaceRouteTableAssociationRequest request) {
+        Association old = find(edit.scope(), request.associationId());
+        disassociate(edit, old.vpcId(), old.link()::equals);
+        add(edit, request.routeTableId(), old.vpcId(), old.link().toBuilder());
     }
 
     private static void delete(Edit edit, DeleteRouteTableRequest request) {
@@ -166,9 +174,8 @@ final class RouteTables {
 
     private static void add(
             Edit edit, String tableId, String vpcId, RouteTableAssociation.Builder link) {
-        Ec2Errors.require(
+        INVALID.unless(
                 edit.model(ROUTE_TABLES, tableId).vpcId().equals(vpcId),
-                "InvalidParameterValue",
                 "Route table " + tableId + " does not belong to " + vpcId);
         RouteTableAssociation added = link.routeTableAssociationId(edit.newId("rtbassoc")).build();
         edit.update(
@@ -234,5 +241,10 @@ final class RouteTables {
                                 .toList())
                 .tags(Tags.of(row))
                 .build();
+    }
+
+    private static Stream<String> associationIds(Resource<RouteTable> row) {
+        return row.model().associations().stream()
+                .map(RouteTableAssociation::routeTableAssociationId);
     }
 }

@@ -1,5 +1,8 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
+import static io.gantry.control.services.ec2.api.Ec2Resources.ROUTE_TABLE;
 import static io.gantry.control.services.ec2.core.Ec2State.INTERNET_GATEWAYS;
 import static io.gantry.control.services.ec2.core.Ec2State.NAT_GATEWAYS;
 import static io.gantry.control.services.ec2.core.Ec2State.ROUTE_TABLES;
@@ -11,11 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.CreateRouteRequest;
-import software.amazon.awssdk.services.ec2.model.CreateRouteResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteRouteRequest;
-import software.amazon.awssdk.services.ec2.model.DeleteRouteResponse;
 import software.amazon.awssdk.services.ec2.model.ReplaceRouteRequest;
-import software.amazon.awssdk.services.ec2.model.ReplaceRouteResponse;
 import software.amazon.awssdk.services.ec2.model.Route;
 import software.amazon.awssdk.services.ec2.model.RouteOrigin;
 import software.amazon.awssdk.services.ec2.model.RouteState;
@@ -32,41 +32,40 @@ final class Routes {
     private Routes() {}
 
     static void serve(Ec2Operations ec2) {
+        ec2.writes(CreateRouteRequest.class, MEMBERS, Routes::create)
+                .on(ROUTE_TABLE)
+                .restricts("DestinationCidrBlock", IpRange.ANYWHERE);
+        ec2.writes(ReplaceRouteRequest.class, MEMBERS, Routes::replaceRoute)
+                .on(ROUTE_TABLE)
+                .restricts("DestinationCidrBlock", IpRange.ANYWHERE);
         ec2.writes(
-                CreateRouteRequest.class,
-                MEMBERS,
-                Routes::create,
-                CreateRouteResponse.builder().returnValue(true).build());
-        ec2.writes(
-                ReplaceRouteRequest.class,
-                MEMBERS,
-                (edit, request) -> {
-                    requireRoute(edit, request.routeTableId(), request.destinationCidrBlock());
-                    store(
-                            edit,
-                            request.routeTableId(),
-                            List.of(
-                                    route(
-                                            edit,
-                                            request.routeTableId(),
-                                            request.gatewayId(),
-                                            request.natGatewayId())));
-                },
-                ReplaceRouteResponse.builder().build());
-        ec2.writes(
-                DeleteRouteRequest.class,
-                "RouteTableId! DestinationCidrBlock!",
-                (edit, request) -> {
-                    requireRoute(edit, request.routeTableId(), request.destinationCidrBlock());
-                    store(edit, request.routeTableId(), List.of());
-                },
-                DeleteRouteResponse.builder().build());
+                        DeleteRouteRequest.class,
+                        "RouteTableId! DestinationCidrBlock!",
+                        (edit, request) -> {
+                            requireRoute(
+                                    edit, request.routeTableId(), request.destinationCidrBlock());
+                            store(edit, request.routeTableId(), List.of());
+                        })
+                .on(ROUTE_TABLE);
+    }
+
+    private static void replaceRoute(Edit edit, ReplaceRouteRequest request) {
+        requireRoute(edit, request.routeTableId(), request.destinationCidrBlock());
+        store(
+                edit,
+                request.routeTableId(),
+                List.of(
+                        route(
+                                edit,
+                                request.routeTableId(),
+                                request.gatewayId(),
+                                request.natGatewayId())));
     }
 
     private static void create(Edit edit, CreateRouteRequest request) {
         List<Route> existing = edit.model(ROUTE_TABLES, request.routeTableId()).routes();
         if (Ec2Errors.cidr(request.destinationCidrBlock()).prefix() != 0) {
-            throw Ec2Errors.unsupported(
+            throw UNSUPPORTED.apply(
                     "Gantry supports only routes with the destination " + IpRange.ANYWHERE);
         }
         List<Route> routes =
@@ -115,9 +114,8 @@ final class Routes {
                 nat
                         ? edit.model(NAT_GATEWAYS, target).vpcId().equals(vpcId)
                         : InternetGateways.isAttached(edit.model(INTERNET_GATEWAYS, target), vpcId);
-        Ec2Errors.require(
+        INVALID.unless(
                 sameVpc,
-                "InvalidParameterValue",
                 "route table "
                         + tableId
                         + " and network gateway "

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Resources.GROUP;
 import static io.gantry.control.services.ec2.core.Ec2State.RULES;
 
 import io.gantry.control.aws.AwsErrors;
@@ -17,26 +18,20 @@ import software.amazon.awssdk.services.ec2.model.AuthorizeSecurityGroupEgressRes
 import software.amazon.awssdk.services.ec2.model.AuthorizeSecurityGroupIngressRequest;
 import software.amazon.awssdk.services.ec2.model.AuthorizeSecurityGroupIngressResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeSecurityGroupRulesRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeSecurityGroupRulesResponse;
 import software.amazon.awssdk.services.ec2.model.IpPermission;
 import software.amazon.awssdk.services.ec2.model.IpRange;
 import software.amazon.awssdk.services.ec2.model.Ipv6Range;
 import software.amazon.awssdk.services.ec2.model.ModifySecurityGroupRulesRequest;
-import software.amazon.awssdk.services.ec2.model.ModifySecurityGroupRulesResponse;
 import software.amazon.awssdk.services.ec2.model.PrefixListId;
 import software.amazon.awssdk.services.ec2.model.ReferencedSecurityGroup;
 import software.amazon.awssdk.services.ec2.model.RevokeSecurityGroupEgressRequest;
-import software.amazon.awssdk.services.ec2.model.RevokeSecurityGroupEgressResponse;
 import software.amazon.awssdk.services.ec2.model.RevokeSecurityGroupIngressRequest;
-import software.amazon.awssdk.services.ec2.model.RevokeSecurityGroupIngressResponse;
 import software.amazon.awssdk.services.ec2.model.SecurityGroup;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupRuleDescription;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupRuleUpdate;
 import software.amazon.awssdk.services.ec2.model.UpdateSecurityGroupRuleDescriptionsEgressRequest;
-import software.amazon.awssdk.services.ec2.model.UpdateSecurityGroupRuleDescriptionsEgressResponse;
 import software.amazon.awssdk.services.ec2.model.UpdateSecurityGroupRuleDescriptionsIngressRequest;
-import software.amazon.awssdk.services.ec2.model.UpdateSecurityGroupRuleDescriptionsIngressResponse;
 import software.amazon.awssdk.services.ec2.model.UserIdGroupPair;
 
 /** Serves the operations on the rules of security groups. */
@@ -70,66 +65,67 @@ final class SecurityGroupRules {
 
     static void serve(Ec2Operations ec2) {
         ec2.writes(
-                AuthorizeSecurityGroupIngressRequest.class,
-                MEMBERS,
-                (edit, request) -> new SecurityGroupRules(edit, request).authorize(false),
-                (scope, ids) ->
-                        AuthorizeSecurityGroupIngressResponse.builder()
-                                .returnValue(true)
-                                .securityGroupRules(
-                                        ids.stream().map(id -> LISTING.one(scope, id)).toList())
-                                .build());
+                        AuthorizeSecurityGroupIngressRequest.class,
+                        MEMBERS,
+                        (edit, request) -> new SecurityGroupRules(edit, request).authorize(false),
+                        SecurityGroupRules::authorizeSecurityGroupIngressResponse)
+                .on(GROUP, Ec2Resources::groupIds)
+                .rejectsInHandler("IpPermissions.PrefixListIds");
         ec2.writes(
-                AuthorizeSecurityGroupEgressRequest.class,
-                MEMBERS,
-                (edit, request) -> new SecurityGroupRules(edit, request).authorize(true),
-                (scope, ids) ->
-                        AuthorizeSecurityGroupEgressResponse.builder()
-                                .returnValue(true)
-                                .securityGroupRules(
-                                        ids.stream().map(id -> LISTING.one(scope, id)).toList())
-                                .build());
+                        AuthorizeSecurityGroupEgressRequest.class,
+                        MEMBERS,
+                        (edit, request) -> new SecurityGroupRules(edit, request).authorize(true),
+                        SecurityGroupRules::authorizeSecurityGroupEgressResponse)
+                .on(GROUP)
+                .rejectsInHandler("IpPermissions.PrefixListIds");
         ec2.writes(
-                RevokeSecurityGroupIngressRequest.class,
-                MEMBERS,
-                (edit, request) -> new SecurityGroupRules(edit, request).revoke(false),
-                RevokeSecurityGroupIngressResponse.builder().returnValue(true).build());
+                        RevokeSecurityGroupIngressRequest.class,
+                        MEMBERS,
+                        (edit, request) -> new SecurityGroupRules(edit, request).revoke(false))
+                .on(GROUP, Ec2Resources::groupIds);
         ec2.writes(
-                RevokeSecurityGroupEgressRequest.class,
-                MEMBERS,
-                (edit, request) -> new SecurityGroupRules(edit, request).revoke(true),
-                RevokeSecurityGroupEgressResponse.builder().returnValue(true).build());
+                        RevokeSecurityGroupEgressRequest.class,
+                        MEMBERS,
+                        (edit, request) -> new SecurityGroupRules(edit, request).revoke(true))
+                .on(GROUP);
         ec2.writes(
-                UpdateSecurityGroupRuleDescriptionsIngressRequest.class,
-                MEMBERS,
-                (edit, request) -> new SecurityGroupRules(edit, request).updateDescriptions(false),
-                UpdateSecurityGroupRuleDescriptionsIngressResponse.builder()
-                        .returnValue(true)
-                        .build());
+                        UpdateSecurityGroupRuleDescriptionsIngressRequest.class,
+                        MEMBERS,
+                        (edit, request) ->
+                                new SecurityGroupRules(edit, request).updateDescriptions(false))
+                .on(GROUP, Ec2Resources::groupIds);
         ec2.writes(
-                UpdateSecurityGroupRuleDescriptionsEgressRequest.class,
-                MEMBERS,
-                (edit, request) -> new SecurityGroupRules(edit, request).updateDescriptions(true),
-                UpdateSecurityGroupRuleDescriptionsEgressResponse.builder()
-                        .returnValue(true)
-                        .build());
+                        UpdateSecurityGroupRuleDescriptionsEgressRequest.class,
+                        MEMBERS,
+                        (edit, request) ->
+                                new SecurityGroupRules(edit, request).updateDescriptions(true))
+                .on(GROUP, Ec2Resources::groupIds);
         ec2.writes(
-                ModifySecurityGroupRulesRequest.class,
-                "GroupId! SecurityGroupRules!",
-                (edit, request) ->
-                        request.securityGroupRules()
-                                .forEach(new SecurityGroupRules(edit, request)::modify),
-                ModifySecurityGroupRulesResponse.builder().returnValue(true).build());
-        ec2.reads(
+                        ModifySecurityGroupRulesRequest.class,
+                        "GroupId! SecurityGroupRules!",
+                        (edit, request) ->
+                                request.securityGroupRules()
+                                        .forEach(new SecurityGroupRules(edit, request)::modify))
+                .on(GROUP);
+        ec2.lists(
                 DescribeSecurityGroupRulesRequest.class,
                 "SecurityGroupRuleIds",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.securityGroupRuleIds());
-                    return DescribeSecurityGroupRulesResponse.builder()
-                            .securityGroupRules(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                LISTING,
+                "SecurityGroupRules");
+    }
+
+    private static SdkPojo authorizeSecurityGroupIngressResponse(Scope scope, List<String> ids) {
+        return AuthorizeSecurityGroupIngressResponse.builder()
+                .returnValue(true)
+                .securityGroupRules(ids.stream().map(id -> LISTING.one(scope, id)).toList())
+                .build();
+    }
+
+    private static SdkPojo authorizeSecurityGroupEgressResponse(Scope scope, List<String> ids) {
+        return AuthorizeSecurityGroupEgressResponse.builder()
+                .returnValue(true)
+                .securityGroupRules(ids.stream().map(id -> LISTING.one(scope, id)).toList())
+                .build();
     }
 
     private void authorize(boolean egress) {

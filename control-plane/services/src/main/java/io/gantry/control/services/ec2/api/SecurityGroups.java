@@ -1,5 +1,8 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Resources.GROUP;
+import static io.gantry.control.services.ec2.api.Ec2Resources.onIds;
 import static io.gantry.control.services.ec2.core.Ec2State.GROUPS;
 import static io.gantry.control.services.ec2.core.Ec2State.RULES;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
@@ -72,60 +75,67 @@ final class SecurityGroups {
 
     static void serve(Ec2Operations ec2) {
         ec2.creates(
-                CreateSecurityGroupRequest.class,
-                "GroupName! Description! VpcId",
-                "sg",
-                SecurityGroups::create,
-                (scope, id) -> {
-                    SecurityGroup group = LISTING.one(scope, id);
-                    return CreateSecurityGroupResponse.builder()
-                            .groupId(id)
-                            .securityGroupArn(group.securityGroupArn())
-                            .tags(group.tags())
-                            .build();
-                });
+                        CreateSecurityGroupRequest.class,
+                        "GroupName! Description! VpcId",
+                        "sg",
+                        SecurityGroups::create,
+                        SecurityGroups::createSecurityGroupResponse)
+                .alsoNeeds(onIds("VpcId"));
         ec2.writes(
-                DeleteSecurityGroupRequest.class,
-                "GroupId GroupName",
-                (edit, request) -> {
-                    Resource<SecurityGroup> group = named(edit.scope(), request);
-                    Ec2Errors.require(
-                            !group.model().groupName().equals("default"),
-                            "CannotDelete",
-                            "The default security group cannot be deleted.");
-                    deleteWithRules(edit, edit.result(group.id()));
-                },
-                (_, ids) ->
-                        DeleteSecurityGroupResponse.builder()
-                                .returnValue(true)
-                                .groupId(ids.getFirst())
-                                .build());
+                        DeleteSecurityGroupRequest.class,
+                        "GroupId GroupName",
+                        SecurityGroups::deleteSecurityGroup,
+                        (_, ids) -> deleteSecurityGroupResponse(ids))
+                .on(GROUP, Ec2Resources::groupIds);
         ec2.reads(
                 DescribeSecurityGroupsRequest.class,
                 "GroupIds GroupNames",
-                (scope, request) -> {
-                    var ids = new ArrayList<>(request.groupIds());
-                    request.groupNames()
-                            .forEach(
-                                    name ->
-                                            ids.add(
-                                                    byName(scope, scope.defaultVpcId(), name)
-                                                            .id()));
-                    var page = LISTING.page(scope, request, ids);
-                    return DescribeSecurityGroupsResponse.builder()
-                            .securityGroups(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                SecurityGroups::describeSecurityGroups);
+    }
+
+    private static SdkPojo createSecurityGroupResponse(Scope scope, String id) {
+        SecurityGroup group = LISTING.one(scope, id);
+        return CreateSecurityGroupResponse.builder()
+                .groupId(id)
+                .securityGroupArn(group.securityGroupArn())
+                .tags(group.tags())
+                .build();
+    }
+
+    private static SdkPojo deleteSecurityGroupResponse(List<String> ids) {
+        return DeleteSecurityGroupResponse.builder()
+                .returnValue(true)
+                .groupId(ids.getFirst())
+                .build();
+    }
+
+    private static void deleteSecurityGroup(Edit edit, DeleteSecurityGroupRequest request) {
+        Resource<SecurityGroup> group = named(edit.scope(), request);
+        Ec2Errors.require(
+                !group.model().groupName().equals("default"),
+                "CannotDelete",
+                "The default security group cannot be deleted.");
+        deleteWithRules(edit, edit.result(group.id()));
+    }
+
+    private static SdkPojo describeSecurityGroups(
+            Scope scope, DescribeSecurityGroupsRequest request) {
+        var ids = new ArrayList<>(request.groupIds());
+        request.groupNames()
+                .forEach(name -> ids.add(byName(scope, scope.defaultVpcId(), name).id()));
+        var page = LISTING.page(scope, request, ids);
+        return DescribeSecurityGroupsResponse.builder()
+                .securityGroups(page.rows())
+                .nextToken(page.nextToken())
+                .build();
     }
 
     private static void create(Edit edit, CreateSecurityGroupRequest request, String id) {
         String name = request.groupName();
         validateText("security group name", name);
         validateText("security group description", request.description());
-        Ec2Errors.require(
+        INVALID.unless(
                 !name.equals("default") && !name.startsWith("sg-"),
-                "InvalidParameterValue",
                 "A security group cannot be named 'default' or start with 'sg-'.");
         String vpcId =
                 request.vpcId() == null
@@ -136,9 +146,8 @@ final class SecurityGroups {
     }
 
     static void validateText(String what, String text) {
-        Ec2Errors.require(
+        INVALID.unless(
                 TEXT.matcher(text).matches(),
-                "InvalidParameterValue",
                 "Invalid "
                         + what
                         + ". It may have up to 255 characters from the following set: a-zA-Z0-9. _-:/()#,@[]+=&;{}!$*");
@@ -163,8 +172,7 @@ final class SecurityGroups {
     }
 
     static Resource<SecurityGroup> byName(Scope scope, String vpcId, String name) {
-        return scope.inVpc(GROUPS, vpcId)
-                .filter(group -> group.model().groupName().equals(name))
+        return Ec2Resources.groupsNamed(scope.view(), vpcId, name)
                 .findFirst()
                 .orElseThrow(
                         () ->

@@ -1,5 +1,8 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Resources.SUBNET;
+import static io.gantry.control.services.ec2.api.Ec2Resources.onIds;
 import static io.gantry.control.services.ec2.core.Ec2State.INTERFACES;
 import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
@@ -15,12 +18,9 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.services.ec2.model.CreateSubnetRequest;
 import software.amazon.awssdk.services.ec2.model.CreateSubnetResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteSubnetRequest;
-import software.amazon.awssdk.services.ec2.model.DeleteSubnetResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeSubnetsRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeSubnetsResponse;
 import software.amazon.awssdk.services.ec2.model.HostnameType;
 import software.amazon.awssdk.services.ec2.model.ModifySubnetAttributeRequest;
-import software.amazon.awssdk.services.ec2.model.ModifySubnetAttributeResponse;
 import software.amazon.awssdk.services.ec2.model.PrivateDnsNameOptionsOnLaunch;
 import software.amazon.awssdk.services.ec2.model.Subnet;
 import software.amazon.awssdk.services.ec2.model.SubnetState;
@@ -49,34 +49,28 @@ final class Subnets {
 
     static void serve(Ec2Operations ec2, AvailabilityZones zones) {
         ec2.creates(
-                CreateSubnetRequest.class,
-                "VpcId! CidrBlock! AvailabilityZone AvailabilityZoneId",
-                "subnet",
-                (edit, request, id) -> create(edit, request, id, zones),
-                (scope, id) ->
-                        CreateSubnetResponse.builder().subnet(LISTING.one(scope, id)).build());
+                        CreateSubnetRequest.class,
+                        "VpcId! CidrBlock! AvailabilityZone AvailabilityZoneId",
+                        "subnet",
+                        (edit, request, id) -> create(edit, request, id, zones),
+                        (scope, id) ->
+                                CreateSubnetResponse.builder()
+                                        .subnet(LISTING.one(scope, id))
+                                        .build())
+                .alsoNeeds(onIds("VpcId"));
+        ec2.writes(DeleteSubnetRequest.class, "SubnetId!", Subnets::delete).on(SUBNET);
         ec2.writes(
-                DeleteSubnetRequest.class,
-                "SubnetId!",
-                Subnets::delete,
-                DeleteSubnetResponse.builder().build());
-        ec2.writes(
-                ModifySubnetAttributeRequest.class,
-                "SubnetId! MapPublicIpOnLaunch PrivateDnsHostnameTypeOnLaunch EnableResourceNameDnsARecordOnLaunch",
-                (edit, request) ->
-                        edit.update(
-                                SUBNETS, request.subnetId(), subnet -> modified(subnet, request)),
-                ModifySubnetAttributeResponse.builder().build());
-        ec2.reads(
-                DescribeSubnetsRequest.class,
-                "SubnetIds",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.subnetIds());
-                    return DescribeSubnetsResponse.builder()
-                            .subnets(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                        ModifySubnetAttributeRequest.class,
+                        "SubnetId! MapPublicIpOnLaunch PrivateDnsHostnameTypeOnLaunch EnableResourceNameDnsARecordOnLaunch",
+                        (edit, request) ->
+                                edit.update(
+                                        SUBNETS,
+                                        request.subnetId(),
+                                        subnet -> modified(subnet, request)))
+                .on(SUBNET)
+                .withoutEffect(
+                        "PrivateDnsHostnameTypeOnLaunch", "EnableResourceNameDnsARecordOnLaunch");
+        ec2.lists(DescribeSubnetsRequest.class, "SubnetIds", LISTING, "Subnets");
     }
 
     private static void create(
@@ -132,9 +126,8 @@ final class Subnets {
         HostnameType type =
                 Objects.requireNonNullElse(
                         request.privateDnsHostnameTypeOnLaunch(), names.hostnameType());
-        Ec2Errors.require(
+        INVALID.unless(
                 type != HostnameType.UNKNOWN_TO_SDK_VERSION,
-                "InvalidParameterValue",
                 "The hostname type must be ip-name or resource-name.");
         return subnet.toBuilder()
                 .mapPublicIpOnLaunch(

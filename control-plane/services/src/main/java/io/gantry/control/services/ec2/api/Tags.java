@@ -1,20 +1,19 @@
 package io.gantry.control.services.ec2.api;
 
-import io.gantry.control.aws.AwsErrors;
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Resources.TAGS;
+import static io.gantry.control.services.ec2.api.Ec2Resources.onIds;
+
+import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.kernel.resource.Resource;
-import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.services.ec2.core.Ec2State;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.CreateTagsRequest;
-import software.amazon.awssdk.services.ec2.model.CreateTagsResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteTagsRequest;
-import software.amazon.awssdk.services.ec2.model.DeleteTagsResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeTagsRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeTagsResponse;
 import software.amazon.awssdk.services.ec2.model.Tag;
@@ -23,28 +22,9 @@ import software.amazon.awssdk.services.ec2.model.TagSpecification;
 
 /** Serves the operations on tags. */
 final class Tags {
-    private static final int MAX_KEY_LENGTH = 128;
-    private static final int MAX_VALUE_LENGTH = 256;
+
     private static final int MAX_RESOURCES = 1_000;
     private static final int MAX_TAGS = 50;
-
-    /** The API's names of resource types, by the prefix of their ids. */
-    static final Map<String, String> TYPE_NAMES =
-            Map.ofEntries(
-                    Map.entry("vpc", "vpc"),
-                    Map.entry("vol", "volume"),
-                    Map.entry("snap", "snapshot"),
-                    Map.entry("lt", "launch-template"),
-                    Map.entry("subnet", "subnet"),
-                    Map.entry("rtb", "route-table"),
-                    Map.entry("igw", "internet-gateway"),
-                    Map.entry("nat", "natgateway"),
-                    Map.entry("eipalloc", "elastic-ip"),
-                    Map.entry("acl", "network-acl"),
-                    Map.entry("vpce", "vpc-endpoint"),
-                    Map.entry("sg", "security-group"),
-                    Map.entry("sgr", "security-group-rule"),
-                    Map.entry("eni", "network-interface"));
 
     private static final Filters<TagDescription> FILTERS =
             new Filters<TagDescription>(
@@ -59,74 +39,47 @@ final class Tags {
     private Tags() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.writes(
-                CreateTagsRequest.class,
-                "Resources! Tags!",
-                Tags::create,
-                CreateTagsResponse.builder().build());
-        ec2.writes(
-                DeleteTagsRequest.class,
-                "Resources! Tags",
-                Tags::delete,
-                DeleteTagsResponse.builder().build());
-        ec2.reads(
-                DescribeTagsRequest.class,
-                "",
-                (scope, request) -> {
-                    var page =
-                            FILTERS.page(
-                                    request,
-                                    Ec2State.TYPES.values().stream()
-                                            .flatMap(
-                                                    type ->
-                                                            scope.all(type)
-                                                                    .flatMap(Tags::describe)));
-                    return DescribeTagsResponse.builder()
-                            .tags(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+        ec2.writes(CreateTagsRequest.class, "Resources! Tags!", Tags::create)
+                .permissions(onIds("Resources"));
+        ec2.writes(DeleteTagsRequest.class, "Resources! Tags", Tags::delete)
+                .permissions(onIds("Resources"));
+        ec2.reads(DescribeTagsRequest.class, "", Tags::describeTags);
+    }
+
+    private static SdkPojo describeTags(Scope scope, DescribeTagsRequest request) {
+        var page =
+                FILTERS.page(
+                        request,
+                        Ec2State.TYPES.values().stream()
+                                .flatMap(type -> scope.all(type).flatMap(Tags::describe)));
+        return DescribeTagsResponse.builder().tags(page.rows()).nextToken(page.nextToken()).build();
     }
 
     private static void create(Edit edit, CreateTagsRequest request) {
-        Map<String, String> added = validated(request.tags());
+        Map<String, String> added = TAGS.validate(request, "Tags");
         rows(edit, request.resources()).forEach(row -> edit.put(row.plusTags(added)));
     }
 
     /** Without tags, deletes all; a tag with a value is deleted only if the value is equal. */
     private static void delete(Edit edit, DeleteTagsRequest request) {
-        requireFew(request.tags());
+        Ec2Resources.TOO_MANY_TAGS.unless(
+                request.tags().size() <= MAX_TAGS,
+                "A resource can have at most " + MAX_TAGS + " tags.");
         for (Resource<?> row : rows(edit, request.resources())) {
-            List<String> keys =
-                    of(row).stream()
-                            .filter(
-                                    held ->
-                                            request.tags().isEmpty()
-                                                    || request.tags().stream()
-                                                            .anyMatch(
-                                                                    tag ->
-                                                                            held.key()
-                                                                                            .equals(
-                                                                                                    tag
-                                                                                                            .key())
-                                                                                    && (tag.value()
-                                                                                                    == null
-                                                                                            || tag.value()
-                                                                                                    .equals(
-                                                                                                            held
-                                                                                                                    .value()))))
-                            .map(Tag::key)
-                            .toList();
-            edit.put(row.minusTags(keys));
+            edit.put(
+                    request.tags().isEmpty()
+                            ? row.withTags(Map.of())
+                            : row.minusTags(TagRules.removedKeys(request, row.tags())));
         }
     }
 
     private static List<Resource<?>> rows(Edit edit, List<String> ids) {
-        Ec2Errors.require(
+        INVALID.unless(
                 ids.size() <= MAX_RESOURCES,
-                "InvalidParameterValue",
                 "A request can name at most " + MAX_RESOURCES + " resources.");
-        return ids.stream().<Resource<?>>map(id -> edit.scope().get(typeOf(id), id)).toList();
+        return ids.stream()
+                .<Resource<?>>map(id -> edit.scope().get(Ec2Resources.rowsOf(id), id))
+                .toList();
     }
 
     private static Stream<TagDescription> describe(Resource<?> row) {
@@ -135,22 +88,10 @@ final class Tags {
                         tag ->
                                 TagDescription.builder()
                                         .resourceId(row.id())
-                                        .resourceType(TYPE_NAMES.get(prefixOf(row.id())))
+                                        .resourceType(Ec2Resources.typeNameOf(row.id()))
                                         .key(tag.key())
                                         .value(tag.value())
                                         .build());
-    }
-
-    static ResourceType<?> typeOf(String id) {
-        ResourceType<?> type = Ec2State.TYPES.get(prefixOf(id));
-        if (type == null) {
-            throw AwsErrors.of("InvalidID", "The ID '" + id + "' is not valid");
-        }
-        return type;
-    }
-
-    static String prefixOf(String id) {
-        return id.substring(0, Math.max(0, id.indexOf('-')));
     }
 
     static List<Tag> of(Resource<?> row) {
@@ -165,49 +106,16 @@ final class Tags {
 
     /** The tags that a request specifies for its new resource. */
     static Map<String, String> specified(SdkPojo request, String id) {
-        var tags = new ArrayList<Tag>();
+
         for (TagSpecification each :
                 Members.list(request, "TagSpecifications", TagSpecification.class)) {
-            if (!Objects.equals(each.resourceTypeAsString(), TYPE_NAMES.get(prefixOf(id)))) {
-                throw Ec2Errors.invalid(
+            if (!Objects.equals(each.resourceTypeAsString(), Ec2Resources.typeNameOf(id))) {
+                throw INVALID.apply(
                         "'"
                                 + each.resourceTypeAsString()
                                 + "' is not a valid taggable resource type for this operation.");
             }
-            tags.addAll(each.tags());
         }
-        return validated(tags);
-    }
-
-    private static void requireFew(List<Tag> tags) {
-        Ec2Errors.require(
-                tags.size() <= MAX_TAGS,
-                "TagLimitExceeded",
-                "A resource can have at most " + MAX_TAGS + " tags.");
-    }
-
-    private static Map<String, String> validated(List<Tag> tags) {
-        requireFew(tags);
-        var valid = new TreeMap<String, String>();
-        for (Tag tag : tags) {
-            String key = Objects.requireNonNullElse(tag.key(), "");
-            String value = Objects.requireNonNullElse(tag.value(), "");
-            if (key.isEmpty()
-                    || key.length() > MAX_KEY_LENGTH
-                    || value.length() > MAX_VALUE_LENGTH) {
-                throw Ec2Errors.invalid(
-                        "A tag needs a key of 1 to %d characters, and a value of at most %d."
-                                .formatted(MAX_KEY_LENGTH, MAX_VALUE_LENGTH));
-            }
-            if ((key + value).chars().anyMatch(c -> c < ' ' && "\t\r\n".indexOf(c) < 0)) {
-                throw Ec2Errors.invalid("A tag cannot contain control characters.");
-            }
-            if (key.startsWith("aws:")) {
-                throw Ec2Errors.invalid(
-                        "Tag keys starting with 'aws:' are reserved for internal use");
-            }
-            valid.put(key, value);
-        }
-        return valid;
+        return TAGS.validate(request, "TagSpecifications.Tags");
     }
 }

@@ -1,5 +1,8 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
+import static io.gantry.control.services.ec2.api.Ec2Resources.ENDPOINT;
+import static io.gantry.control.services.ec2.api.Ec2Resources.onIds;
 import static io.gantry.control.services.ec2.core.Ec2State.ENDPOINTS;
 import static io.gantry.control.services.ec2.core.Ec2State.GROUPS;
 import static io.gantry.control.services.ec2.core.Ec2State.ROUTE_TABLES;
@@ -21,11 +24,9 @@ import software.amazon.awssdk.services.ec2.model.DeleteVpcEndpointsResponse;
 import software.amazon.awssdk.services.ec2.model.DescribePrefixListsRequest;
 import software.amazon.awssdk.services.ec2.model.DescribePrefixListsResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeVpcEndpointsRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeVpcEndpointsResponse;
 import software.amazon.awssdk.services.ec2.model.DnsOptionsSpecification;
 import software.amazon.awssdk.services.ec2.model.IpAddressType;
 import software.amazon.awssdk.services.ec2.model.ModifyVpcEndpointRequest;
-import software.amazon.awssdk.services.ec2.model.ModifyVpcEndpointResponse;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupIdentifier;
 import software.amazon.awssdk.services.ec2.model.UnsuccessfulItem;
 import software.amazon.awssdk.services.ec2.model.VpcEndpoint;
@@ -57,44 +58,56 @@ final class VpcEndpoints {
 
     static void serve(Ec2Operations ec2) {
         ec2.creates(
-                CreateVpcEndpointRequest.class,
-                "VpcId! ServiceName! VpcEndpointType RouteTableIds SubnetIds SecurityGroupIds"
-                        + SETTINGS,
-                "vpce",
-                VpcEndpoints::create,
-                (scope, id) ->
-                        CreateVpcEndpointResponse.builder()
-                                .vpcEndpoint(LISTING.one(scope, id))
-                                .build());
+                        CreateVpcEndpointRequest.class,
+                        "VpcId! ServiceName! VpcEndpointType RouteTableIds SubnetIds SecurityGroupIds"
+                                + SETTINGS,
+                        "vpce",
+                        VpcEndpoints::create,
+                        (scope, id) ->
+                                CreateVpcEndpointResponse.builder()
+                                        .vpcEndpoint(LISTING.one(scope, id))
+                                        .build())
+                .alsoNeeds(onIds("VpcId", "SubnetIds", "RouteTableIds", "SecurityGroupIds"))
+                .withoutEffect(
+                        "PolicyDocument",
+                        "PrivateDnsEnabled",
+                        "DnsOptions",
+                        "RouteTableIds",
+                        "SubnetIds",
+                        "SecurityGroupIds")
+                .restricts("IpAddressType", "ipv4")
+                .restricts("VpcEndpointType", "Gateway and Interface");
         ec2.writes(
-                ModifyVpcEndpointRequest.class,
-                "VpcEndpointId! ResetPolicy AddRouteTableIds RemoveRouteTableIds AddSubnetIds RemoveSubnetIds AddSecurityGroupIds RemoveSecurityGroupIds"
-                        + SETTINGS,
-                (edit, request) ->
-                        edit.put(
-                                modified(
-                                        edit,
-                                        edit.scope().get(ENDPOINTS, request.vpcEndpointId()),
-                                        request)),
-                ModifyVpcEndpointResponse.builder().returnValue(true).build());
+                        ModifyVpcEndpointRequest.class,
+                        "VpcEndpointId! ResetPolicy AddRouteTableIds RemoveRouteTableIds AddSubnetIds RemoveSubnetIds AddSecurityGroupIds RemoveSecurityGroupIds"
+                                + SETTINGS,
+                        VpcEndpoints::modifyVpcEndpoint)
+                .on(ENDPOINT)
+                .withoutEffect(
+                        "PolicyDocument",
+                        "PrivateDnsEnabled",
+                        "DnsOptions",
+                        "ResetPolicy",
+                        "AddRouteTableIds",
+                        "RemoveRouteTableIds",
+                        "AddSubnetIds",
+                        "RemoveSubnetIds",
+                        "AddSecurityGroupIds",
+                        "RemoveSecurityGroupIds")
+                .restricts("IpAddressType", "ipv4");
         ec2.writes(
-                DeleteVpcEndpointsRequest.class,
-                "VpcEndpointIds!",
-                VpcEndpoints::delete,
-                (_, missing) ->
-                        DeleteVpcEndpointsResponse.builder()
-                                .unsuccessful(missing.stream().map(VpcEndpoints::notFound).toList())
-                                .build());
-        ec2.reads(
-                DescribeVpcEndpointsRequest.class,
-                "VpcEndpointIds",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.vpcEndpointIds());
-                    return DescribeVpcEndpointsResponse.builder()
-                            .vpcEndpoints(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
+                        DeleteVpcEndpointsRequest.class,
+                        "VpcEndpointIds!",
+                        VpcEndpoints::delete,
+                        (_, missing) ->
+                                DeleteVpcEndpointsResponse.builder()
+                                        .unsuccessful(
+                                                missing.stream()
+                                                        .map(VpcEndpoints::notFound)
+                                                        .toList())
+                                        .build())
+                .on(ENDPOINT);
+        ec2.lists(DescribeVpcEndpointsRequest.class, "VpcEndpointIds", LISTING, "VpcEndpoints");
         // Terraform looks up the prefix list of each endpoint's service; no service has one here.
         ec2.reads(
                 DescribePrefixListsRequest.class,
@@ -102,12 +115,16 @@ final class VpcEndpoints {
                 (_, _) -> DescribePrefixListsResponse.builder().prefixLists(List.of()).build());
     }
 
+    private static void modifyVpcEndpoint(Edit edit, ModifyVpcEndpointRequest request) {
+        edit.put(modified(edit, edit.scope().get(ENDPOINTS, request.vpcEndpointId()), request));
+    }
+
     private static void create(Edit edit, CreateVpcEndpointRequest request, String id) {
         String vpcId = edit.scope().get(VPCS, request.vpcId()).id();
         VpcEndpointType type =
                 Objects.requireNonNullElse(request.vpcEndpointType(), VpcEndpointType.GATEWAY);
         if (type != VpcEndpointType.GATEWAY && type != VpcEndpointType.INTERFACE) {
-            throw Ec2Errors.unsupported(
+            throw UNSUPPORTED.apply(
                     "Gantry supports only endpoints of type Gateway and Interface.");
         }
         Ec2Errors.require(
@@ -187,7 +204,7 @@ final class VpcEndpoints {
     private static VpcEndpoint.Builder withSettings(
             VpcEndpoint old, ModifyVpcEndpointRequest request) {
         if (request.ipAddressType() != null && request.ipAddressType() != IpAddressType.IPV4) {
-            throw Ec2Errors.unsupported("Gantry supports only IPv4.");
+            throw UNSUPPORTED.apply("Gantry supports only IPv4.");
         }
         var endpoint =
                 old.toBuilder()

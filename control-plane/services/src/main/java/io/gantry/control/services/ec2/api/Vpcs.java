@@ -1,5 +1,8 @@
 package io.gantry.control.services.ec2.api;
 
+import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Resources.VPC;
+import static io.gantry.control.services.ec2.api.Ec2Resources.byAssociation;
 import static io.gantry.control.services.ec2.core.Ec2State.GROUPS;
 import static io.gantry.control.services.ec2.core.Ec2State.NETWORK_ACLS;
 import static io.gantry.control.services.ec2.core.Ec2State.ROUTE_TABLES;
@@ -14,22 +17,21 @@ import io.gantry.control.services.ec2.core.VpcConfig;
 import io.gantry.control.services.ec2.core.VpcRows;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.AssociateVpcCidrBlockRequest;
 import software.amazon.awssdk.services.ec2.model.AssociateVpcCidrBlockResponse;
 import software.amazon.awssdk.services.ec2.model.AttributeBooleanValue;
 import software.amazon.awssdk.services.ec2.model.CreateVpcRequest;
 import software.amazon.awssdk.services.ec2.model.CreateVpcResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteVpcRequest;
-import software.amazon.awssdk.services.ec2.model.DeleteVpcResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeVpcAttributeRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeVpcAttributeResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeVpcsRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeVpcsResponse;
 import software.amazon.awssdk.services.ec2.model.DisassociateVpcCidrBlockRequest;
 import software.amazon.awssdk.services.ec2.model.DisassociateVpcCidrBlockResponse;
 import software.amazon.awssdk.services.ec2.model.ModifyVpcAttributeRequest;
-import software.amazon.awssdk.services.ec2.model.ModifyVpcAttributeResponse;
 import software.amazon.awssdk.services.ec2.model.RouteTableAssociation;
 import software.amazon.awssdk.services.ec2.model.Vpc;
 import software.amazon.awssdk.services.ec2.model.VpcCidrBlockAssociation;
@@ -68,65 +70,59 @@ final class Vpcs {
 
     static void serve(Ec2Operations ec2) {
         ec2.creates(
-                CreateVpcRequest.class,
-                "CidrBlock! InstanceTenancy",
-                "vpc",
-                Vpcs::create,
-                (scope, id) -> CreateVpcResponse.builder().vpc(LISTING.one(scope, id)).build());
+                        CreateVpcRequest.class,
+                        "CidrBlock! InstanceTenancy",
+                        "vpc",
+                        Vpcs::create,
+                        (scope, id) ->
+                                CreateVpcResponse.builder().vpc(LISTING.one(scope, id)).build())
+                .withoutEffect("InstanceTenancy");
+        ec2.writes(DeleteVpcRequest.class, "VpcId!", Vpcs::delete).on(VPC);
+        ec2.lists(DescribeVpcsRequest.class, "VpcIds", LISTING, "Vpcs");
+        ec2.reads(DescribeVpcAttributeRequest.class, "VpcId! Attribute!", Vpcs::attribute).on(VPC);
         ec2.writes(
-                DeleteVpcRequest.class,
-                "VpcId!",
-                Vpcs::delete,
-                DeleteVpcResponse.builder().build());
-        ec2.reads(
-                DescribeVpcsRequest.class,
-                "VpcIds",
-                (scope, request) -> {
-                    var page = LISTING.page(scope, request, request.vpcIds());
-                    return DescribeVpcsResponse.builder()
-                            .vpcs(page.rows())
-                            .nextToken(page.nextToken())
-                            .build();
-                });
-        ec2.reads(DescribeVpcAttributeRequest.class, "VpcId! Attribute!", Vpcs::attribute);
+                        ModifyVpcAttributeRequest.class,
+                        "VpcId! EnableDnsSupport EnableDnsHostnames EnableNetworkAddressUsageMetrics",
+                        Vpcs::modify)
+                .on(VPC)
+                .withoutEffect(
+                        "EnableDnsSupport",
+                        "EnableDnsHostnames",
+                        "EnableNetworkAddressUsageMetrics");
         ec2.writes(
-                ModifyVpcAttributeRequest.class,
-                "VpcId! EnableDnsSupport EnableDnsHostnames EnableNetworkAddressUsageMetrics",
-                Vpcs::modify,
-                ModifyVpcAttributeResponse.builder().build());
+                        AssociateVpcCidrBlockRequest.class,
+                        "VpcId! CidrBlock!",
+                        Vpcs::associate,
+                        (_, results) -> associateVpcCidrBlockResponse(results))
+                .on(VPC);
         ec2.writes(
-                AssociateVpcCidrBlockRequest.class,
-                "VpcId! CidrBlock!",
-                Vpcs::associate,
-                (_, results) ->
-                        AssociateVpcCidrBlockResponse.builder()
-                                .vpcId(results.getFirst())
-                                .cidrBlockAssociation(
-                                        association(
-                                                results.getFirst(),
-                                                results.getLast(),
-                                                "associated"))
-                                .build());
-        ec2.writes(
-                DisassociateVpcCidrBlockRequest.class,
-                "AssociationId!",
-                Vpcs::disassociate,
-                (_, results) ->
-                        DisassociateVpcCidrBlockResponse.builder()
-                                .vpcId(results.getFirst())
-                                .cidrBlockAssociation(
-                                        association(
-                                                results.getFirst(),
-                                                results.getLast(),
-                                                "disassociated"))
-                                .build());
+                        DisassociateVpcCidrBlockRequest.class,
+                        "AssociationId!",
+                        Vpcs::disassociate,
+                        (_, results) -> disassociateVpcCidrBlockResponse(results))
+                .on(VPC, byAssociation(VPC, Vpcs::associationIds));
+    }
+
+    private static SdkPojo associateVpcCidrBlockResponse(List<String> results) {
+        return AssociateVpcCidrBlockResponse.builder()
+                .vpcId(results.getFirst())
+                .cidrBlockAssociation(
+                        association(results.getFirst(), results.getLast(), "associated"))
+                .build();
+    }
+
+    private static SdkPojo disassociateVpcCidrBlockResponse(List<String> results) {
+        return DisassociateVpcCidrBlockResponse.builder()
+                .vpcId(results.getFirst())
+                .cidrBlockAssociation(
+                        association(results.getFirst(), results.getLast(), "disassociated"))
+                .build();
     }
 
     private static void create(Edit edit, CreateVpcRequest request, String id) {
         String tenancy = Objects.requireNonNullElse(request.instanceTenancyAsString(), "default");
-        Ec2Errors.require(
+        INVALID.unless(
                 List.of("default", "dedicated").contains(tenancy),
-                "InvalidParameterValue",
                 "InstanceTenancy must be default or dedicated.");
         var config =
                 new VpcConfig(
@@ -189,7 +185,7 @@ final class Vpcs {
                                     flag -> flag.value(vpc.usageMetrics()))
                             .build();
             case UNKNOWN_TO_SDK_VERSION ->
-                    throw Ec2Errors.invalid("Unknown attribute " + request.attributeAsString());
+                    throw INVALID.apply("Unknown attribute " + request.attributeAsString());
         };
     }
 
@@ -265,7 +261,7 @@ final class Vpcs {
                 "The association ID '" + request.associationId() + "' does not exist");
     }
 
-    static String associationId(String vpcId, String cidr) {
+    private static String associationId(String vpcId, String cidr) {
         return Ec2Ids.derive("vpc-cidr-assoc", cidr + vpcId);
     }
 
@@ -293,5 +289,9 @@ final class Vpcs {
                 .dhcpOptionsId("default")
                 .tags(Tags.of(row))
                 .build();
+    }
+
+    private static Stream<String> associationIds(Resource<VpcConfig> row) {
+        return row.model().cidrs().stream().map(cidr -> associationId(row.id(), cidr));
     }
 }

@@ -1,12 +1,11 @@
 package io.gantry.control.services.elb.api;
 
-import static io.gantry.control.services.elb.api.ElbRequests.require;
+import static io.gantry.control.services.elb.api.ElbRequests.INVALID;
 import static java.util.Objects.requireNonNullElse;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.services.elb.core.Attribute;
 import io.gantry.control.services.elb.core.Attributes;
-import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.ForwardActions;
 import java.util.List;
 import java.util.Set;
@@ -88,16 +87,16 @@ final class ActionValidator {
         if (single != null && groups.isEmpty()) {
             groups = List.of(TargetGroupTuple.builder().targetGroupArn(single).build());
         }
-        require(!groups.isEmpty(), "A target group ARN must be specified");
-        require(
+        INVALID.unless(!groups.isEmpty(), "A target group ARN must be specified");
+        INVALID.unless(
                 single == null
                         || (groups.size() == 1
                                 && single.equals(groups.getFirst().targetGroupArn())),
                 "You cannot specify different target groups in TargetGroupArn and ForwardConfig");
-        require(
+        INVALID.unless(
                 groups.size() <= ForwardActions.MAX_GROUPS,
                 "An action can forward to %d target groups".formatted(ForwardActions.MAX_GROUPS));
-        require(
+        INVALID.unless(
                 groups.stream().map(TargetGroupTuple::targetGroupArn).distinct().count()
                         == groups.size(),
                 "A target group can appear only once in an action");
@@ -107,7 +106,7 @@ final class ActionValidator {
         if (enabled && !http) {
             throw ElbRequests.unsupported("target group stickiness on network load balancers");
         }
-        require(
+        INVALID.unless(
                 !enabled || (seconds != null && seconds >= 1 && seconds <= MAX_STICKINESS_SECONDS),
                 "Target group stickiness duration must be between 1 and %d seconds"
                         .formatted(MAX_STICKINESS_SECONDS));
@@ -118,9 +117,9 @@ final class ActionValidator {
     }
 
     private static TargetGroupTuple weighted(TargetGroupTuple group) {
-        ElbRequests.validArn(ElbState.GROUPS, String.valueOf(group.targetGroupArn()));
+        ElbRequests.validArn(ElbResources.GROUP, String.valueOf(group.targetGroupArn()));
         int weight = requireNonNullElse(group.weight(), 1);
-        require(
+        INVALID.unless(
                 weight >= 0 && weight <= ForwardActions.MAX_WEIGHT,
                 "A target group weight must be between 0 and " + ForwardActions.MAX_WEIGHT);
         return group.toBuilder().weight(weight).build();
@@ -128,8 +127,8 @@ final class ActionValidator {
 
     private static RedirectActionConfig redirect(Action action, Listener listener) {
         RedirectActionConfig config = action.redirectConfig();
-        require(config != null, "A redirect configuration must be specified");
-        require(
+        INVALID.unless(config != null, "A redirect configuration must be specified");
+        INVALID.unless(
                 config.statusCode() != RedirectActionStatusCodeEnum.UNKNOWN_TO_SDK_VERSION,
                 "The status code of a redirect must be HTTP_301 or HTTP_302");
         String protocol = requireNonNullElse(config.protocol(), "#{protocol}");
@@ -137,12 +136,12 @@ final class ActionValidator {
         String port = requireNonNullElse(config.port(), "#{port}");
         String path = requireNonNullElse(config.path(), "/#{path}");
         String query = requireNonNullElse(config.query(), "#{query}");
-        require(HOST.matcher(host).matches(), "The host of a redirect must be a host name");
-        require(
+        INVALID.unless(HOST.matcher(host).matches(), "The host of a redirect must be a host name");
+        INVALID.unless(
                 port.equals("#{port}") || Attribute.inRange(port, 1, 65_535),
                 "The port of a redirect must be between 1 and 65535, or #{port}");
-        require(path.startsWith("/"), "The path of a redirect must begin with '/'");
-        require(
+        INVALID.unless(path.startsWith("/"), "The path of a redirect must begin with '/'");
+        INVALID.unless(
                 PRINTABLE.matcher(path + query).matches(),
                 "The path and query of a redirect must contain only printable ASCII characters");
         if (listener.protocol() == ProtocolEnum.HTTPS && protocol.equals("HTTP")) {
@@ -166,8 +165,8 @@ final class ActionValidator {
 
     private static FixedResponseActionConfig fixedResponse(Action action) {
         FixedResponseActionConfig config = action.fixedResponseConfig();
-        require(config != null, "A fixed response configuration must be specified");
-        require(
+        INVALID.unless(config != null, "A fixed response configuration must be specified");
+        INVALID.unless(
                 config.contentType() == null || CONTENT_TYPES.contains(config.contentType()),
                 "The content type must be text/plain, text/css, text/html, application/javascript or application/json");
         return config;

@@ -1,6 +1,6 @@
 package io.gantry.control.services.elb.api;
 
-import static io.gantry.control.services.elb.api.ElbRequests.require;
+import static io.gantry.control.services.elb.api.ElbRequests.INVALID;
 
 import io.gantry.common.model.IpRange;
 import java.util.ArrayList;
@@ -42,13 +42,13 @@ final class ConditionValidator {
     }
 
     static List<RuleCondition> normalize(List<RuleCondition> conditions) {
-        require(!conditions.isEmpty(), "A condition must be specified");
+        INVALID.unless(!conditions.isEmpty(), "A condition must be specified");
         var validator = new ConditionValidator();
         var fields = new HashSet<String>();
         var normalized = new ArrayList<RuleCondition>();
         for (RuleCondition condition : conditions) {
             normalized.add(validator.condition(condition));
-            require(
+            INVALID.unless(
                     fields.add(condition.field()) || REPEATABLE.contains(condition.field()),
                     "A rule can only have one '%s' condition".formatted(condition.field()));
         }
@@ -57,7 +57,7 @@ final class ConditionValidator {
 
     private RuleCondition condition(RuleCondition condition) {
         String field = String.valueOf(condition.field());
-        require(
+        INVALID.unless(
                 Stream.of(
                                         condition.hostHeaderConfig(),
                                         condition.pathPatternConfig(),
@@ -92,16 +92,17 @@ final class ConditionValidator {
                 result.sourceIpConfig(config);
             }
             default ->
-                    throw ElbRequests.invalid(
+                    throw INVALID.apply(
                             "Condition field '%s' must be one of http-header, http-request-method, host-header, path-pattern, query-string, source-ip"
                                     .formatted(field));
         }
-        require(values > before, "A '%s' condition must have a value".formatted(field));
+        INVALID.unless(values > before, "A '%s' condition must have a value".formatted(field));
         return result.build();
     }
 
     private static <T> T present(T config, String field) {
-        require(config != null, "A '%s' condition must have its configuration".formatted(field));
+        INVALID.unless(
+                config != null, "A '%s' condition must have its configuration".formatted(field));
         return config;
     }
 
@@ -132,7 +133,7 @@ final class ConditionValidator {
     }
 
     private HttpHeaderConditionConfig header(HttpHeaderConditionConfig config) {
-        require(
+        INVALID.unless(
                 config.httpHeaderName() != null && HEADER_NAME.test(config.httpHeaderName()),
                 "The header name must have 1 to 40 valid characters, no wildcard, and cannot be 'Host'");
         patterns(RuleCondition.builder().build(), config.values(), config.regexValues(), TEXT);
@@ -141,7 +142,7 @@ final class ConditionValidator {
 
     private QueryStringConditionConfig query(QueryStringConditionConfig config) {
         for (QueryStringKeyValuePair pair : config.values()) {
-            require(pair.value() != null, "A query string condition must have a value");
+            INVALID.unless(pair.value() != null, "A query string condition must have a value");
             count(pair.value(), TEXT);
             countWildcards(pair.value());
             if (pair.key() != null) {
@@ -157,7 +158,7 @@ final class ConditionValidator {
             List<String> patterns,
             List<String> expressions,
             Predicate<String> valid) {
-        require(
+        INVALID.unless(
                 (condition.values().isEmpty() || condition.values().equals(patterns))
                         && (condition.regexValues().isEmpty()
                                 || condition.regexValues().equals(expressions)),
@@ -175,23 +176,23 @@ final class ConditionValidator {
     private void count(String value, Predicate<String> valid) {
         validate(value, valid);
         values++;
-        require(
+        INVALID.unless(
                 values <= MAX_VALUES,
                 "A rule can only have '%d' condition values".formatted(MAX_VALUES));
     }
 
     private static void validate(String value, Predicate<String> valid) {
-        require(
+        INVALID.unless(
                 value.length() <= MAX_VALUE_LENGTH,
                 "A condition value can have %d characters".formatted(MAX_VALUE_LENGTH));
-        require(
+        INVALID.unless(
                 valid.test(value),
                 "Condition value '%s' is not valid for its field".formatted(value));
     }
 
     private void countWildcards(String pattern) {
         wildcards += pattern.chars().filter(c -> c == '*' || c == '?').count();
-        require(
+        INVALID.unless(
                 wildcards <= MAX_WILDCARDS,
                 "A rule can only have '%d' wildcards".formatted(MAX_WILDCARDS));
     }

@@ -1,14 +1,14 @@
 package io.gantry.control.services.elb.api;
 
-import static io.gantry.control.services.elb.api.ElbRequests.require;
-import static io.gantry.control.services.elb.core.ElbState.BALANCERS;
-import static io.gantry.control.services.elb.core.ElbState.GROUPS;
-import static io.gantry.control.services.elb.core.ElbState.LISTENERS;
+import static io.gantry.control.services.elb.api.ElbRequests.INVALID;
+import static io.gantry.control.services.elb.api.ElbResources.BALANCER;
+import static io.gantry.control.services.elb.api.ElbResources.GROUP;
+import static io.gantry.control.services.elb.api.ElbResources.LISTENER;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.services.elb.core.Attribute;
 import io.gantry.control.services.elb.core.Attributes;
 import io.gantry.control.services.elb.core.ElbState.BalancerRow;
@@ -44,47 +44,31 @@ final class ElbAttributes {
 
     private ElbAttributes() {}
 
-    static void serve(Operations operations) {
-        operations
-                .reads(
-                        DescribeLoadBalancerAttributesRequest.class,
-                        (context, request) ->
-                                DescribeLoadBalancerAttributesResponse.builder()
-                                        .attributes(
-                                                described(
-                                                        ElbRequests.get(
-                                                                        context,
-                                                                        BALANCERS,
-                                                                        request.loadBalancerArn())
-                                                                .model()))
-                                        .build())
-                .reads(
-                        DescribeTargetGroupAttributesRequest.class,
-                        (context, request) ->
-                                DescribeTargetGroupAttributesResponse.builder()
-                                        .attributes(
-                                                described(
-                                                        ElbRequests.get(
-                                                                        context,
-                                                                        GROUPS,
-                                                                        request.targetGroupArn())
-                                                                .model()))
-                                        .build())
-                .reads(
-                        DescribeListenerAttributesRequest.class,
-                        (context, request) ->
-                                DescribeListenerAttributesResponse.builder()
-                                        .attributes(
-                                                described(
-                                                        ElbRequests.get(
-                                                                        context,
-                                                                        LISTENERS,
-                                                                        request.listenerArn())
-                                                                .model()))
-                                        .build())
-                .writes(ModifyLoadBalancerAttributesRequest.class, ElbAttributes::modifyBalancer)
-                .writes(ModifyTargetGroupAttributesRequest.class, ElbAttributes::modifyGroup)
-                .writes(ModifyListenerAttributesRequest.class, ElbAttributes::modifyListener);
+    static void declare(ServiceApi service) {
+        service.read(
+                DescribeLoadBalancerAttributesRequest.class,
+                (context, request) ->
+                        DescribeLoadBalancerAttributesResponse.builder()
+                                .attributes(described(BALANCER.get(context, request).model()))
+                                .build());
+        service.write(ModifyLoadBalancerAttributesRequest.class, ElbAttributes::modifyBalancer)
+                .on(BALANCER);
+        service.read(
+                DescribeTargetGroupAttributesRequest.class,
+                (context, request) ->
+                        DescribeTargetGroupAttributesResponse.builder()
+                                .attributes(described(GROUP.get(context, request).model()))
+                                .build());
+        service.write(ModifyTargetGroupAttributesRequest.class, ElbAttributes::modifyGroup)
+                .on(GROUP);
+        service.read(
+                DescribeListenerAttributesRequest.class,
+                (context, request) ->
+                        DescribeListenerAttributesResponse.builder()
+                                .attributes(described(LISTENER.get(context, request).model()))
+                                .build());
+        service.write(ModifyListenerAttributesRequest.class, ElbAttributes::modifyListener)
+                .on(LISTENER);
     }
 
     private static List<LoadBalancerAttribute> described(BalancerRow row) {
@@ -118,20 +102,20 @@ final class ElbAttributes {
     private static ModifyLoadBalancerAttributesResponse modifyBalancer(
             RequestContext context, ModifyLoadBalancerAttributesRequest request) {
         var changed =
-                context.resources(BALANCERS)
-                        .update(
-                                ElbRequests.validArn(BALANCERS, request.loadBalancerArn()),
-                                row -> {
-                                    LoadBalancer balancer = row.model().balancer();
-                                    return row.withModel(
-                                            new BalancerRow(
-                                                    balancer,
-                                                    merge(
-                                                            "Load balancer",
-                                                            Attributes.of(balancer),
-                                                            row.model().attributes(),
-                                                            request.attributes())));
-                                });
+                BALANCER.update(
+                        context,
+                        request,
+                        row -> {
+                            LoadBalancer balancer = row.model().balancer();
+                            return row.withModel(
+                                    new BalancerRow(
+                                            balancer,
+                                            merge(
+                                                    "Load balancer",
+                                                    Attributes.of(balancer),
+                                                    row.model().attributes(),
+                                                    request.attributes())));
+                        });
         return ModifyLoadBalancerAttributesResponse.builder()
                 .attributes(described(changed.model()))
                 .build();
@@ -140,20 +124,20 @@ final class ElbAttributes {
     private static ModifyTargetGroupAttributesResponse modifyGroup(
             RequestContext context, ModifyTargetGroupAttributesRequest request) {
         var changed =
-                context.resources(GROUPS)
-                        .update(
-                                ElbRequests.validArn(GROUPS, request.targetGroupArn()),
-                                row -> {
-                                    TargetGroup group = row.model().group();
-                                    Map<String, String> merged =
-                                            merge(
-                                                    "Target group",
-                                                    Attributes.of(group),
-                                                    row.model().attributes(),
-                                                    request.attributes());
-                                    validateCombination(merged);
-                                    return row.withModel(new GroupRow(group, merged));
-                                });
+                GROUP.update(
+                        context,
+                        request,
+                        row -> {
+                            TargetGroup group = row.model().group();
+                            Map<String, String> merged =
+                                    merge(
+                                            "Target group",
+                                            Attributes.of(group),
+                                            row.model().attributes(),
+                                            request.attributes());
+                            validateCombination(merged);
+                            return row.withModel(new GroupRow(group, merged));
+                        });
         return ModifyTargetGroupAttributesResponse.builder()
                 .attributes(described(changed.model()))
                 .build();
@@ -210,16 +194,16 @@ final class ElbAttributes {
                             .findFirst()
                             .orElseThrow(
                                     () ->
-                                            ElbRequests.invalid(
+                                            INVALID.apply(
                                                     "%s attribute key '%s' is not recognized"
                                                             .formatted(noun, key)));
-            require(
+            INVALID.unless(
                     seen.add(key),
                     "Attribute '%s' has been specified more than once".formatted(key));
-            require(
+            INVALID.unless(
                     value.length() <= MAX_VALUE_LENGTH,
                     "The value of '%s' can have %d characters".formatted(key, MAX_VALUE_LENGTH));
-            require(
+            INVALID.unless(
                     attribute.valid().test(value),
                     "The value '%s' is not valid: '%s' %s"
                             .formatted(value, key, attribute.allowed()));

@@ -1,21 +1,19 @@
 package io.gantry.control.services.elb.api;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Pages;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.ApiResource;
+import io.gantry.control.aws.api.Paging;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.elb.core.ElbCommands;
-import io.gantry.control.services.elb.core.ElbState;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,37 +23,16 @@ import software.amazon.awssdk.core.SdkPojo;
 /** The errors, ARNs, paging and writes that all operations share. */
 final class ElbRequests {
     static final String SERVICE = "elasticloadbalancing";
+    static final ErrorType INVALID = new ErrorType("ValidationError");
+    static final Paging PAGING = new Paging(400, INVALID);
 
     private static final int MAX_ATTEMPTS = 50;
-    private static final int MAX_PAGE_SIZE = 400;
     private static final Pattern NAME = Pattern.compile("(?!-)[A-Za-z0-9-]{1,32}(?<!-)");
-    private static final Pattern ARN =
-            Pattern.compile("arn:[a-z-]+:" + SERVICE + ":[^:]*:[^:]*:([a-z-]+)/.+");
-    private static final Map<String, ResourceType<?>> TYPES =
-            Map.of(
-                    "loadbalancer",
-                    ElbState.BALANCERS,
-                    "targetgroup",
-                    ElbState.GROUPS,
-                    "listener",
-                    ElbState.LISTENERS,
-                    "listener-rule",
-                    ElbState.RULES);
 
     private ElbRequests() {}
 
-    static RuntimeException invalid(String message) {
-        return AwsErrors.of("ValidationError", message);
-    }
-
-    static void require(boolean valid, String message) {
-        if (!valid) {
-            throw invalid(message);
-        }
-    }
-
     static RuntimeException unsupported(String feature) {
-        return invalid("Gantry does not support " + feature);
+        return INVALID.apply("Gantry does not support " + feature);
     }
 
     /** Rejects a request that sets any of these members. */
@@ -76,7 +53,7 @@ final class ElbRequests {
     }
 
     static void validateName(String noun, String name) {
-        require(
+        INVALID.unless(
                 NAME.matcher(name).matches(),
                 "The %s name '%s' must have 1 to 32 letters, digits or hyphens, and cannot begin or end with a hyphen"
                         .formatted(noun, name));
@@ -87,35 +64,28 @@ final class ElbRequests {
         return HexFormat.of().toHexDigits(context.node().random().nextLong());
     }
 
-    /** The type of the resource that an ARN names; null if it is no ARN of this service. */
-    static @Nullable ResourceType<?> typeOf(String arn) {
-        var match = ARN.matcher(arn);
-        return match.matches() ? TYPES.get(match.group(1)) : null;
-    }
-
     /** Returns an ARN that has the form of a type. */
-    static String validArn(ResourceType<?> type, String arn) {
-        require(
-                type.equals(typeOf(arn)),
-                "'%s' is not a valid ARN of this type of resource".formatted(arn));
+    static String validArn(ApiResource<?> type, String arn) {
+        INVALID.unless(
+                type.isArn(arn), "'%s' is not a valid ARN of this type of resource".formatted(arn));
         return arn;
-    }
-
-    static <M> Resource<M> get(RequestContext context, ResourceType<M> type, String arn) {
-        return context.resources(type).get(validArn(type, arn));
     }
 
     /** The resources with these ARNs or names; all resources if both lists are empty. */
     static <M> Stream<Resource<M>> select(
-            RequestContext context, ResourceType<M> type, List<String> arns, List<String> names) {
-        require(
+            RequestContext context,
+            ApiResource<M> resource,
+            ResourceType<M> type,
+            List<String> arns,
+            List<String> names) {
+        INVALID.unless(
                 arns.isEmpty() || names.isEmpty(),
                 "Names and ARNs cannot be specified at the same time");
         if (arns.isEmpty() && names.isEmpty()) {
             return context.resources(type).list("");
         }
         return Stream.concat(
-                arns.stream().distinct().map(arn -> get(context, type, arn)),
+                arns.stream().distinct().map(arn -> resource.get(context.scope(), arn)),
                 names.stream().distinct().map(name -> byName(context, type, name)))
                 .toList()
                 .stream();
@@ -131,33 +101,13 @@ final class ElbRequests {
     }
 
     /**
-     * The page that a request's {@code Marker} and {@code PageSize} select, in the order of the
-     * keys.
-     */
-    static <T> Pages.Page<T> page(SdkPojo request, Stream<T> rows, Function<T, String> key) {
-        Pages pages =
-                Pages.of(
-                        ElbRequests::invalid,
-                        MAX_PAGE_SIZE,
-                        MAX_PAGE_SIZE,
-                        (Integer) RequestMembers.valueOf(request, "pageSize"),
-                        RequestMembers.text(request, "marker"),
-                        RequestMembers.texts(request, "loadBalancerArn", "listenerArn", "names"));
-        String last = pages.last(Function.identity());
-        return pages.cut(
-                rows.filter(row -> last == null || key.apply(row).compareTo(last) > 0)
-                        .sorted(Comparator.comparing(key)),
-                key);
-    }
-
-    /**
      * Creates or changes a resource.
      *
      * @param next reads the current resource and derives the new one; runs again after a conflict
      */
     @SuppressWarnings("unchecked") // The reply holds the resource of the command.
     static <M> Resource<M> put(RequestContext context, Supplier<Resource<M>> next) {
-        require(
+        INVALID.unless(
                 context.state().level() >= 2,
                 "Load balancers are available once all nodes have been upgraded");
         Reply reply = context.earlierReply();

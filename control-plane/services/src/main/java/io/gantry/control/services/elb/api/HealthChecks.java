@@ -1,6 +1,6 @@
 package io.gantry.control.services.elb.api;
 
-import static io.gantry.control.services.elb.api.ElbRequests.require;
+import static io.gantry.control.services.elb.api.ElbRequests.INVALID;
 import static java.util.Objects.requireNonNullElse;
 
 import io.gantry.control.services.elb.core.Attribute;
@@ -23,7 +23,7 @@ final class HealthChecks {
 
     /** A group with the changes of a request; what neither of them sets gets its default. */
     static TargetGroup apply(TargetGroup group, ModifyTargetGroupRequest request) {
-        require(
+        INVALID.unless(
                 !Boolean.FALSE.equals(request.healthCheckEnabled()),
                 "Health check enabled must be true for target groups with target type '%s'"
                         .formatted(group.targetType()));
@@ -34,11 +34,11 @@ final class HealthChecks {
                         group.healthCheckProtocol(),
                         application ? ProtocolEnum.HTTP : ProtocolEnum.TCP);
         boolean http = Attributes.isHttp(protocol);
-        require(
+        INVALID.unless(
                 http || (!application && protocol == ProtocolEnum.TCP),
                 "The health check protocol is not supported for target groups with the protocol '%s'"
                         .formatted(group.protocol()));
-        require(
+        INVALID.unless(
                 http || (request.healthCheckPath() == null && request.matcher() == null),
                 "Health check paths and matchers are not supported for TCP health checks");
         boolean grpc = "GRPC".equals(group.protocolVersion());
@@ -90,7 +90,7 @@ final class HealthChecks {
                         .build();
         validate(changed, application);
         if (http) {
-            require(
+            INVALID.unless(
                     PATH.matcher(changed.healthCheckPath()).matches(),
                     "The health check path must begin with '/' and contain only printable ASCII characters without spaces");
             validateMatcher(changed.matcher(), grpc, application);
@@ -104,14 +104,14 @@ final class HealthChecks {
 
     private static void validate(TargetGroup group, boolean application) {
         int spareSeconds = group.healthCheckIntervalSeconds() - group.healthCheckTimeoutSeconds();
-        require(
+        INVALID.unless(
                 spareSeconds >= (application ? 1 : 0),
                 "Health check timeout '%d' must be smaller than the interval '%d'"
                         .formatted(
                                 group.healthCheckTimeoutSeconds(),
                                 group.healthCheckIntervalSeconds()));
         if (!group.healthCheckPort().equals(TRAFFIC_PORT)) {
-            require(
+            INVALID.unless(
                     Attribute.inRange(group.healthCheckPort(), 1, 65_535),
                     "The health check port must be 'traffic-port' or between 1 and 65535");
             // Any other port of a container instance may belong to the host or the cluster.
@@ -125,7 +125,7 @@ final class HealthChecks {
     private static void validateMatcher(Matcher matcher, boolean grpc, boolean application) {
         String codes = grpc ? matcher.grpcCode() : matcher.httpCode();
         if (codes == null || (grpc ? matcher.httpCode() : matcher.grpcCode()) != null) {
-            throw ElbRequests.invalid(
+            throw INVALID.apply(
                     "The matcher of this target group must have only "
                             + (grpc ? "GrpcCode" : "HttpCode"));
         }
@@ -133,7 +133,7 @@ final class HealthChecks {
         int max = grpc ? 99 : application ? 499 : 599;
         for (String part : codes.split(",", -1)) {
             String[] ends = part.split("-", 2);
-            require(
+            INVALID.unless(
                     Attribute.inRange(ends[0], min, max)
                             && (ends.length == 1
                                     || Attribute.inRange(ends[1], Integer.parseInt(ends[0]), max)),

@@ -1,11 +1,12 @@
 package io.gantry.control.services.elb.api;
 
-import static io.gantry.control.services.elb.api.ElbRequests.require;
+import static io.gantry.control.services.elb.api.ElbRequests.INVALID;
+import static io.gantry.control.services.elb.api.ElbRequests.PAGING;
+import static io.gantry.control.services.elb.api.ElbResources.LISTENER;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
-import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.services.elb.core.ElbState.ListenerRow;
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,7 +16,6 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.Certificate;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeListenerCertificatesRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeListenerCertificatesResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.RemoveListenerCertificatesRequest;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.RemoveListenerCertificatesResponse;
 
 /** Serves the certificates that a listener has in addition to its default one. */
 final class ListenerCertificates {
@@ -23,15 +23,15 @@ final class ListenerCertificates {
 
     private ListenerCertificates() {}
 
-    static void serve(Operations operations) {
-        operations
-                .writes(AddListenerCertificatesRequest.class, ListenerCertificates::add)
-                .writes(RemoveListenerCertificatesRequest.class, ListenerCertificates::remove)
-                .reads(DescribeListenerCertificatesRequest.class, ListenerCertificates::describe);
+    static void declare(ServiceApi service) {
+        service.write(AddListenerCertificatesRequest.class, ListenerCertificates::add).on(LISTENER);
+        service.writeVoid(RemoveListenerCertificatesRequest.class, ListenerCertificates::remove)
+                .on(LISTENER);
+        service.read(DescribeListenerCertificatesRequest.class, ListenerCertificates::describe);
     }
 
     static String arnOf(Certificate certificate) {
-        require(certificate.certificateArn() != null, "A certificate ARN must be specified");
+        INVALID.unless(certificate.certificateArn() != null, "A certificate ARN must be specified");
         return certificate.certificateArn();
     }
 
@@ -47,7 +47,7 @@ final class ListenerCertificates {
                 context,
                 request.listenerArn(),
                 old -> {
-                    require(
+                    INVALID.unless(
                             Listeners.usesTls(old.listener().protocol()),
                             "Certificates can be added only to HTTPS and TLS listeners");
                     List<String> all =
@@ -67,8 +67,7 @@ final class ListenerCertificates {
                 .build();
     }
 
-    private static RemoveListenerCertificatesResponse remove(
-            RequestContext context, RemoveListenerCertificatesRequest request) {
+    private static void remove(RequestContext context, RemoveListenerCertificatesRequest request) {
         List<String> removed =
                 request.certificates().stream().map(ListenerCertificates::arnOf).toList();
         Listeners.update(
@@ -92,15 +91,13 @@ final class ListenerCertificates {
                                     .filter(arn -> !removed.contains(arn))
                                     .toList());
                 });
-        return RemoveListenerCertificatesResponse.builder().build();
     }
 
     private static DescribeListenerCertificatesResponse describe(
             RequestContext context, DescribeListenerCertificatesRequest request) {
-        ListenerRow row =
-                ElbRequests.get(context, ElbState.LISTENERS, request.listenerArn()).model();
+        ListenerRow row = LISTENER.get(context, request).model();
         var page =
-                ElbRequests.page(
+                PAGING.page(
                         request,
                         Stream.concat(
                                 row.listener().certificates().stream()

@@ -1,12 +1,15 @@
 package io.gantry.control.services.elb.api;
 
-import static io.gantry.control.services.elb.api.ElbRequests.require;
-import static io.gantry.control.services.elb.core.ElbState.BALANCERS;
+import static io.gantry.control.services.elb.api.ElbRequests.INVALID;
+import static io.gantry.control.services.elb.api.ElbRequests.PAGING;
+import static io.gantry.control.services.elb.api.ElbResources.BALANCER;
+import static io.gantry.control.services.elb.api.ElbResources.LISTENER;
+import static io.gantry.control.services.elb.api.ElbResources.TAGS;
 import static io.gantry.control.services.elb.core.ElbState.LISTENERS;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.elb.core.Attributes;
 import io.gantry.control.services.elb.core.ElbCommands;
@@ -21,7 +24,6 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.Certificate;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateListenerRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateListenerResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteListenerRequest;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteListenerResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeListenersRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeListenersResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Listener;
@@ -41,12 +43,24 @@ final class Listeners {
 
     private Listeners() {}
 
-    static void serve(Operations operations) {
-        operations
-                .writes(CreateListenerRequest.class, Listeners::create)
-                .reads(DescribeListenersRequest.class, Listeners::describe)
-                .writes(ModifyListenerRequest.class, Listeners::modify)
-                .writes(DeleteListenerRequest.class, Listeners::delete);
+    static void declare(ServiceApi service) {
+        service.write(CreateListenerRequest.class, Listeners::create)
+                .on(BALANCER)
+                .permissions(ElbResources.tagsChildOf(BALANCER, Listeners::arnPrefix))
+                .restricts("Protocol", "HTTP, HTTPS, TCP, TLS, UDP and TCP_UDP")
+                .restricts("MutualAuthentication", "the mode off")
+                .restricts("DefaultActions", "forward, redirect and fixed-response");
+        service.read(DescribeListenersRequest.class, Listeners::describe);
+        service.write(ModifyListenerRequest.class, Listeners::modify)
+                .on(LISTENER)
+                .restricts("Protocol", "HTTP, HTTPS, TCP, TLS, UDP and TCP_UDP")
+                .restricts("MutualAuthentication", "the mode off")
+                .restricts("DefaultActions", "forward, redirect and fixed-response");
+        service.writeVoid(DeleteListenerRequest.class, Listeners::delete).on(LISTENER);
+    }
+
+    private static String arnPrefix(String balancerArn) {
+        return balancerArn.replace(":loadbalancer/", ":listener/") + '/';
     }
 
     static boolean usesTls(ProtocolEnum protocol) {
@@ -55,8 +69,8 @@ final class Listeners {
 
     private static CreateListenerResponse create(
             RequestContext context, CreateListenerRequest request) {
-        require(request.protocol() != null, "A listener protocol must be specified");
-        require(request.port() != null, "A listener port must be specified");
+        INVALID.unless(request.protocol() != null, "A listener protocol must be specified");
+        INVALID.unless(request.port() != null, "A listener port must be specified");
         Listener wanted =
                 normalize(
                         context,
@@ -78,24 +92,21 @@ final class Listeners {
                         .listenerArn(row.id())
                         .build()
                         .equals(row.model().listener())) {
-            String arn =
-                    request.loadBalancerArn().replace(":loadbalancer/", ":listener/")
-                            + '/'
-                            + ElbRequests.newId(context);
+            String arn = arnPrefix(request.loadBalancerArn()) + ElbRequests.newId(context);
             var model =
                     new ListenerRow(
                             wanted.toBuilder().listenerArn(arn).build(), Map.of(), List.of());
             row =
                     ElbRequests.put(
                             context,
-                            () -> Resource.of(arn, model).withTags(ElbTags.toMap(request.tags())));
+                            () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
         }
         return CreateListenerResponse.builder().listeners(row.model().listener()).build();
     }
 
     private static Listener normalize(RequestContext context, Listener listener) {
         LoadBalancer balancer =
-                ElbRequests.get(context, BALANCERS, listener.loadBalancerArn()).model().balancer();
+                BALANCER.get(context.scope(), listener.loadBalancerArn()).model().balancer();
         List<String> protocols =
                 balancer.type() == LoadBalancerTypeEnum.NETWORK
                         ? NETWORK_PROTOCOLS
@@ -114,11 +125,11 @@ final class Listeners {
         }
         validateAlpn(listener);
         boolean tls = usesTls(listener.protocol());
-        require(
+        INVALID.unless(
                 tls || (listener.sslPolicy() == null && listener.certificates().isEmpty()),
                 "A certificate or security policy cannot be specified for %s listeners"
                         .formatted(listener.protocol()));
-        require(
+        INVALID.unless(
                 !tls || listener.certificates().size() == 1,
                 "One default certificate must be specified for %s listeners"
                         .formatted(listener.protocol()));
@@ -143,7 +154,7 @@ final class Listeners {
 
     private static void validateAlpn(Listener listener) {
         List<String> policies = listener.alpnPolicy();
-        require(
+        INVALID.unless(
                 policies.isEmpty() || listener.protocol() == ProtocolEnum.TLS,
                 "An ALPN policy can be specified only for TLS listeners");
         if (policies.size() > 1 || !ALPN_POLICIES.containsAll(policies)) {
@@ -156,18 +167,18 @@ final class Listeners {
     private static DescribeListenersResponse describe(
             RequestContext context, DescribeListenersRequest request) {
         String balancer = request.loadBalancerArn();
-        require(
+        INVALID.unless(
                 (balancer == null) != request.listenerArns().isEmpty(),
                 "You must specify either listener ARNs or a load balancer ARN");
         Stream<Resource<ListenerRow>> rows =
                 balancer == null
-                        ? ElbRequests.select(context, LISTENERS, request.listenerArns(), List.of())
+                        ? ElbRequests.select(
+                                context, LISTENER, LISTENERS, request.listenerArns(), List.of())
                         : ElbState.listeners(
-                                context.state(),
-                                ElbRequests.get(context, BALANCERS, balancer).id());
-        var page = ElbRequests.page(request, rows, Resource::id);
+                                context.state(), BALANCER.get(context.scope(), balancer).id());
+        var page = PAGING.page(request, rows, Resource::id);
         return DescribeListenersResponse.builder()
-                .listeners(page.rows().stream().map(row -> row.model().listener()).toList())
+                .listeners(page.map(row -> row.model().listener()))
                 .nextMarker(page.nextToken())
                 .build();
     }
@@ -177,7 +188,7 @@ final class Listeners {
         return ElbRequests.put(
                         context,
                         () -> {
-                            Resource<ListenerRow> row = ElbRequests.get(context, LISTENERS, arn);
+                            Resource<ListenerRow> row = LISTENER.get(context.scope(), arn);
                             return row.withModel(change.apply(row.model()));
                         })
                 .model();
@@ -229,11 +240,9 @@ final class Listeners {
         return merged.build();
     }
 
-    private static DeleteListenerResponse delete(
-            RequestContext context, DeleteListenerRequest request) {
+    private static void delete(RequestContext context, DeleteListenerRequest request) {
         context.commit(
                 new ElbCommands.DeleteListener(
-                        ElbRequests.validArn(LISTENERS, request.listenerArn())));
-        return DeleteListenerResponse.builder().build();
+                        ElbRequests.validArn(LISTENER, request.listenerArn())));
     }
 }

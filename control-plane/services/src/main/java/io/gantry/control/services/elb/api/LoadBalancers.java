@@ -1,11 +1,15 @@
 package io.gantry.control.services.elb.api;
 
-import static io.gantry.control.services.elb.api.ElbRequests.require;
+import static io.gantry.control.services.elb.api.ElbRequests.INVALID;
+import static io.gantry.control.services.elb.api.ElbRequests.PAGING;
+import static io.gantry.control.services.elb.api.ElbResources.BALANCER;
+import static io.gantry.control.services.elb.api.ElbResources.TAGS;
 import static io.gantry.control.services.elb.core.ElbState.BALANCERS;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.DefaultVpc;
@@ -27,7 +31,6 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.Availability
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateLoadBalancerRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateLoadBalancerResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteLoadBalancerRequest;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteLoadBalancerResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeCapacityReservationRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeCapacityReservationResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeLoadBalancersRequest;
@@ -53,17 +56,31 @@ final class LoadBalancers {
 
     private LoadBalancers() {}
 
-    static void serve(Operations operations, @Nullable String dnsDomain) {
-        operations
-                .writes(
+    static void declare(ServiceApi service, @Nullable String dnsDomain) {
+        service.write(
                         CreateLoadBalancerRequest.class,
                         (context, request) -> create(context, request, dnsDomain))
-                .reads(DescribeLoadBalancersRequest.class, LoadBalancers::describe)
-                .writes(DeleteLoadBalancerRequest.class, LoadBalancers::delete)
-                .writes(SetSubnetsRequest.class, LoadBalancers::setSubnets)
-                .writes(SetSecurityGroupsRequest.class, LoadBalancers::setSecurityGroups)
-                .reads(SetIpAddressTypeRequest.class, LoadBalancers::setIpAddressType)
-                .reads(DescribeCapacityReservationRequest.class, LoadBalancers::describeCapacity);
+                .creates(BALANCER, request -> namePrefix(request) + '*')
+                .rejects("CustomerOwnedIpv4Pool", "IpamPools")
+                .restricts("Type", "application and network")
+                .restricts("IpAddressType", "ipv4")
+                .restricts("EnablePrefixForIpv6SourceNat", "off")
+                .restricts("SubnetMappings", "SubnetId");
+        service.read(DescribeLoadBalancersRequest.class, LoadBalancers::describe);
+        service.writeVoid(DeleteLoadBalancerRequest.class, LoadBalancers::delete).on(BALANCER);
+        service.write(SetSubnetsRequest.class, LoadBalancers::setSubnets)
+                .on(BALANCER)
+                .restricts("IpAddressType", "ipv4")
+                .restricts("EnablePrefixForIpv6SourceNat", "off")
+                .restricts("SubnetMappings", "SubnetId");
+        service.write(SetSecurityGroupsRequest.class, LoadBalancers::setSecurityGroups)
+                .on(BALANCER)
+                .restricts("EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic", "on");
+        service.read(SetIpAddressTypeRequest.class, LoadBalancers::setIpAddressType)
+                .level(Operation.Level.WRITE)
+                .on(BALANCER)
+                .restricts("IpAddressType", "ipv4");
+        service.read(DescribeCapacityReservationRequest.class, LoadBalancers::describeCapacity);
     }
 
     private static CreateLoadBalancerResponse create(
@@ -72,8 +89,8 @@ final class LoadBalancers {
         Resource<BalancerRow> row = BALANCERS.findByName(context.state(), request.name());
         if (row == null || !sameSettings(row.model().balancer(), wanted)) {
             String arn =
-                    context.arn(
-                            ElbRequests.SERVICE, arnPrefix(request) + ElbRequests.newId(context));
+                    BALANCER.arn(
+                            context.region(), namePrefix(request) + ElbRequests.newId(context));
             String dnsName =
                     dnsDomain == null ? null : BalancerNames.of(request.name(), arn, dnsDomain);
             var model =
@@ -83,14 +100,14 @@ final class LoadBalancers {
             row =
                     ElbRequests.put(
                             context,
-                            () -> Resource.of(arn, model).withTags(ElbTags.toMap(request.tags())));
+                            () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
         }
         return CreateLoadBalancerResponse.builder().loadBalancers(described(context, row)).build();
     }
 
-    /** The resource part of a new balancer's ARN, up to its id. */
-    static String arnPrefix(CreateLoadBalancerRequest request) {
-        return "loadbalancer/%s/%s/"
+    /** The name in a new balancer's ARN, up to its id. */
+    private static String namePrefix(CreateLoadBalancerRequest request) {
+        return "%s/%s/"
                 .formatted(
                         request.type() == LoadBalancerTypeEnum.NETWORK ? "net" : "app",
                         request.name());
@@ -98,10 +115,9 @@ final class LoadBalancers {
 
     private static LoadBalancer requested(View vpcs, CreateLoadBalancerRequest request) {
         ElbRequests.validateName("load balancer", request.name());
-        require(
+        INVALID.unless(
                 !request.name().startsWith("internal-"),
                 "The load balancer name cannot begin with 'internal-'");
-        ElbRequests.rejectMembers(request, "CustomerOwnedIpv4Pool", "IpamPools");
         ElbRequests.requireDefault("IpAddressType", request.ipAddressTypeAsString(), "ipv4");
         ElbRequests.requireDefault(
                 "EnablePrefixForIpv6SourceNat",
@@ -143,7 +159,7 @@ final class LoadBalancers {
 
     private static List<Subnet> subnets(
             View vpcs, boolean application, List<String> ids, List<SubnetMapping> mappings) {
-        require(
+        INVALID.unless(
                 ids.isEmpty() || mappings.isEmpty(),
                 "You can specify either subnets or subnet mappings, not both");
         mappings.forEach(
@@ -162,10 +178,10 @@ final class LoadBalancers {
                         .distinct()
                         .map(id -> subnet(vpcs, id))
                         .toList();
-        require(
+        INVALID.unless(
                 !application || subnets.size() >= 2,
                 "At least two subnets in two different Availability Zones must be specified");
-        require(!subnets.isEmpty(), "At least one subnet must be specified");
+        INVALID.unless(!subnets.isEmpty(), "At least one subnet must be specified");
         requireOneVpc(subnets, subnets.getFirst().vpcId());
         if (subnets.stream().map(Subnet::availabilityZone).distinct().count() < subnets.size()) {
             throw AwsErrors.of(
@@ -203,7 +219,7 @@ final class LoadBalancers {
     }
 
     private static List<String> securityGroups(View vpcs, String vpcId, List<String> ids) {
-        require(
+        INVALID.unless(
                 ids.size() <= MAX_SECURITY_GROUPS,
                 "A load balancer can have %d security groups".formatted(MAX_SECURITY_GROUPS));
         for (String id : ids) {
@@ -228,25 +244,27 @@ final class LoadBalancers {
     private static DescribeLoadBalancersResponse describe(
             RequestContext context, DescribeLoadBalancersRequest request) {
         var page =
-                ElbRequests.page(
+                PAGING.page(
                         request,
                         ElbRequests.select(
-                                context, BALANCERS, request.loadBalancerArns(), request.names()),
+                                context,
+                                BALANCER,
+                                BALANCERS,
+                                request.loadBalancerArns(),
+                                request.names()),
                         Resource::id);
         return DescribeLoadBalancersResponse.builder()
-                .loadBalancers(page.rows().stream().map(row -> described(context, row)).toList())
+                .loadBalancers(page.map(row -> described(context, row)))
                 .nextMarker(page.nextToken())
                 .build();
     }
 
-    private static DeleteLoadBalancerResponse delete(
-            RequestContext context, DeleteLoadBalancerRequest request) {
-        if (context.resources(BALANCERS)
-                        .find(ElbRequests.validArn(BALANCERS, request.loadBalancerArn()))
+    private static void delete(RequestContext context, DeleteLoadBalancerRequest request) {
+        if (BALANCER.find(
+                        context.scope(), ElbRequests.validArn(BALANCER, request.loadBalancerArn()))
                 != null) {
             context.commit(new ElbCommands.DeleteBalancer(request.loadBalancerArn()));
         }
-        return DeleteLoadBalancerResponse.builder().build();
     }
 
     private static LoadBalancer update(
@@ -254,7 +272,7 @@ final class LoadBalancers {
         return ElbRequests.put(
                         context,
                         () -> {
-                            Resource<BalancerRow> row = ElbRequests.get(context, BALANCERS, arn);
+                            Resource<BalancerRow> row = BALANCER.get(context.scope(), arn);
                             return row.withModel(
                                     new BalancerRow(
                                             change.apply(row.model().balancer()),
@@ -297,7 +315,7 @@ final class LoadBalancers {
                 "EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic",
                 request.enforceSecurityGroupInboundRulesOnPrivateLinkTrafficAsString(),
                 "on");
-        require(!request.securityGroups().isEmpty(), "A security group must be specified");
+        INVALID.unless(!request.securityGroups().isEmpty(), "A security group must be specified");
         LoadBalancer changed =
                 update(
                         context,
@@ -323,7 +341,7 @@ final class LoadBalancers {
 
     private static SetIpAddressTypeResponse setIpAddressType(
             RequestContext context, SetIpAddressTypeRequest request) {
-        ElbRequests.get(context, BALANCERS, request.loadBalancerArn());
+        BALANCER.get(context, request);
         ElbRequests.requireDefault("IpAddressType", request.ipAddressTypeAsString(), "ipv4");
         return SetIpAddressTypeResponse.builder().ipAddressType(IpAddressType.IPV4).build();
     }
@@ -331,7 +349,7 @@ final class LoadBalancers {
     /** Capacity cannot be reserved, so no balancer has a reservation. */
     private static DescribeCapacityReservationResponse describeCapacity(
             RequestContext context, DescribeCapacityReservationRequest request) {
-        ElbRequests.get(context, BALANCERS, request.loadBalancerArn());
+        BALANCER.get(context, request);
         return DescribeCapacityReservationResponse.builder()
                 .capacityReservationState(List.of())
                 .build();

@@ -1,5 +1,7 @@
 package io.gantry.control.services.elb.api;
 
+import static io.gantry.control.services.elb.api.ElbRequests.INVALID;
+
 import com.google.re2j.PatternSyntaxException;
 import java.util.regex.Pattern;
 
@@ -26,14 +28,14 @@ final class RegexValidator {
             } else {
                 ofGroups *= count;
             }
-            ElbRequests.require(
+            INVALID.unless(
                     ofGroups * ofAtoms <= MAX_NESTED_REPETITIONS,
                     "The regular expression '%s' has too many repetitions".formatted(expression));
         }
         try {
             com.google.re2j.Pattern.compile(expression);
         } catch (PatternSyntaxException malformed) {
-            throw ElbRequests.invalid(
+            throw INVALID.apply(
                     "The regular expression '%s' is not valid: %s"
                             .formatted(expression, malformed.getDescription()));
         }

@@ -1,12 +1,15 @@
 package io.gantry.control.services.elb.api;
 
-import static io.gantry.control.services.elb.api.ElbRequests.require;
-import static io.gantry.control.services.elb.core.ElbState.LISTENERS;
+import static io.gantry.control.services.elb.api.ElbRequests.INVALID;
+import static io.gantry.control.services.elb.api.ElbRequests.PAGING;
+import static io.gantry.control.services.elb.api.ElbResources.LISTENER;
+import static io.gantry.control.services.elb.api.ElbResources.RULE;
+import static io.gantry.control.services.elb.api.ElbResources.TAGS;
 import static io.gantry.control.services.elb.core.ElbState.RULES;
 
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.elb.core.Attributes;
 import io.gantry.control.services.elb.core.ElbCommands;
@@ -20,7 +23,6 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateRuleRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateRuleResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteRuleRequest;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteRuleResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeRulesRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeRulesResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Listener;
@@ -35,31 +37,39 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.SetRulePrior
 final class Rules {
     private Rules() {}
 
-    static void serve(Operations operations) {
-        operations
-                .writes(CreateRuleRequest.class, Rules::create)
-                .reads(DescribeRulesRequest.class, Rules::describe)
-                .writes(ModifyRuleRequest.class, Rules::modify)
-                .writes(SetRulePrioritiesRequest.class, Rules::setPriorities)
-                .writes(DeleteRuleRequest.class, Rules::delete);
+    static void declare(ServiceApi service) {
+        service.write(CreateRuleRequest.class, Rules::create)
+                .on(LISTENER)
+                .permissions(ElbResources.tagsChildOf(LISTENER, Rules::arnPrefix))
+                .rejects("Transforms")
+                .restricts("Actions", "forward, redirect and fixed-response");
+        service.read(DescribeRulesRequest.class, Rules::describe);
+        service.write(ModifyRuleRequest.class, Rules::modify)
+                .on(RULE)
+                .rejects("Transforms")
+                .withoutEffect("ResetTransforms")
+                .restricts("Actions", "forward, redirect and fixed-response");
+        service.write(SetRulePrioritiesRequest.class, Rules::setPriorities)
+                .on(RULE, "RulePriorities.RuleArn");
+        service.writeVoid(DeleteRuleRequest.class, Rules::delete).on(RULE);
+    }
+
+    private static String arnPrefix(String listenerArn) {
+        return listenerArn.replace(":listener/", ":listener-rule/") + '/';
     }
 
     private static Listener listener(RequestContext context, String arn) {
-        return ElbRequests.get(context, LISTENERS, arn).model().listener();
+        return LISTENER.get(context.scope(), arn).model().listener();
     }
 
     private static CreateRuleResponse create(RequestContext context, CreateRuleRequest request) {
-        ElbRequests.rejectMembers(request, "Transforms");
         Listener listener = listener(context, request.listenerArn());
         if (!Attributes.isHttp(listener.protocol())) {
             throw AwsErrors.of(
                     "InvalidConfigurationRequest",
                     "Gantry does not support rules on the listeners of network load balancers");
         }
-        String arn =
-                request.listenerArn().replace(":listener/", ":listener-rule/")
-                        + '/'
-                        + ElbRequests.newId(context);
+        String arn = arnPrefix(request.listenerArn()) + ElbRequests.newId(context);
         var model =
                 new RuleRow(
                         request.listenerArn(),
@@ -73,7 +83,7 @@ final class Rules {
         Resource<RuleRow> row =
                 ElbRequests.put(
                         context,
-                        () -> Resource.of(arn, model).withTags(ElbTags.toMap(request.tags())));
+                        () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
         return CreateRuleResponse.builder().rules(row.model().rule()).build();
     }
 
@@ -89,15 +99,15 @@ final class Rules {
 
     private static Rule rule(RequestContext context, String arn) {
         Resource<ListenerRow> owner =
-                ForwardActions.listener(context.state(), ElbRequests.validArn(RULES, arn));
+                ForwardActions.listener(context.state(), ElbRequests.validArn(RULE, arn));
         return owner == null
-                ? context.resources(RULES).get(arn).model().rule()
+                ? RULE.get(context.scope(), arn).model().rule()
                 : defaultRule(owner.model().listener());
     }
 
     /** Returns the ARN of a rule that is not a default rule. */
     private static String modifiable(RequestContext context, String arn) {
-        if (ForwardActions.listener(context.state(), ElbRequests.validArn(RULES, arn)) != null) {
+        if (ForwardActions.listener(context.state(), ElbRequests.validArn(RULE, arn)) != null) {
             throw AwsErrors.of(
                     "OperationNotPermitted",
                     "Default rule '%s' cannot be modified or deleted".formatted(arn));
@@ -108,7 +118,7 @@ final class Rules {
     private static DescribeRulesResponse describe(
             RequestContext context, DescribeRulesRequest request) {
         String listenerArn = request.listenerArn();
-        require(
+        INVALID.unless(
                 (listenerArn == null) != request.ruleArns().isEmpty(),
                 "You must specify either listener rule ARNs or a listener ARN");
         Stream<Rule> rules =
@@ -120,7 +130,7 @@ final class Rules {
                                         .map(row -> row.model().rule()));
         // Padded with spaces, numbers sort by value and before "default".
         var page =
-                ElbRequests.page(
+                PAGING.page(
                         request,
                         rules,
                         rule -> "%7s %s".formatted(rule.priority(), rule.ruleArn()));
@@ -131,14 +141,14 @@ final class Rules {
     }
 
     private static ModifyRuleResponse modify(RequestContext context, ModifyRuleRequest request) {
-        ElbRequests.rejectMembers(request, "Transforms");
         Resource<RuleRow> changed =
                 ElbRequests.put(
                         context,
                         () -> {
                             Resource<RuleRow> row =
-                                    context.resources(RULES)
-                                            .get(modifiable(context, request.ruleArn()));
+                                    RULE.get(
+                                            context.scope(),
+                                            modifiable(context, request.ruleArn()));
                             String listenerArn = row.model().listenerArn();
                             Rule.Builder rule = row.model().rule().toBuilder();
                             if (!request.conditions().isEmpty()) {
@@ -158,10 +168,10 @@ final class Rules {
             RequestContext context, SetRulePrioritiesRequest request) {
         var priorities = new TreeMap<String, Integer>();
         for (RulePriorityPair pair : request.rulePriorities()) {
-            require(
+            INVALID.unless(
                     pair.ruleArn() != null && pair.priority() != null,
                     "A rule ARN and a priority must be specified");
-            require(
+            INVALID.unless(
                     priorities.put(modifiable(context, pair.ruleArn()), pair.priority()) == null,
                     "A rule can be specified only once");
         }
@@ -174,8 +184,7 @@ final class Rules {
                 .build();
     }
 
-    private static DeleteRuleResponse delete(RequestContext context, DeleteRuleRequest request) {
+    private static void delete(RequestContext context, DeleteRuleRequest request) {
         context.resources(RULES).delete(modifiable(context, request.ruleArn()));
-        return DeleteRuleResponse.builder().build();
     }
 }

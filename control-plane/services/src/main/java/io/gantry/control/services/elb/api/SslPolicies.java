@@ -1,7 +1,9 @@
 package io.gantry.control.services.elb.api;
 
+import static io.gantry.control.services.elb.api.ElbRequests.PAGING;
+
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.api.ServiceApi;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -55,8 +57,10 @@ final class SslPolicies {
 
     private SslPolicies() {}
 
-    static void serve(Operations operations) {
-        operations.reads(DescribeSslPoliciesRequest.class, (_, request) -> describe(request));
+    static void declare(ServiceApi service) {
+        service.read(DescribeSslPoliciesRequest.class, (_, request) -> describe(request))
+                .action("elasticloadbalancing:DescribeSSLPolicies")
+                .withoutEffect("LoadBalancerType");
     }
 
     /** The name of a policy that exists; that of the default policy for null. */
@@ -73,10 +77,10 @@ final class SslPolicies {
     private static DescribeSslPoliciesResponse describe(DescribeSslPoliciesRequest request) {
         List<String> names = request.names().isEmpty() ? NAMES : request.names();
         var page =
-                ElbRequests.page(
+                PAGING.page(
                         request, names.stream().distinct().map(SslPolicies::resolve), name -> name);
         return DescribeSslPoliciesResponse.builder()
-                .sslPolicies(page.rows().stream().map(SslPolicies::policy).toList())
+                .sslPolicies(page.map(SslPolicies::policy))
                 .nextMarker(page.nextToken())
                 .build();
     }

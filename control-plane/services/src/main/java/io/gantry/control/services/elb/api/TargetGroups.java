@@ -1,10 +1,15 @@
 package io.gantry.control.services.elb.api;
 
-import static io.gantry.control.services.elb.api.ElbRequests.require;
+import static io.gantry.control.services.elb.api.ElbRequests.INVALID;
+import static io.gantry.control.services.elb.api.ElbRequests.PAGING;
+import static io.gantry.control.services.elb.api.ElbResources.BALANCER;
+import static io.gantry.control.services.elb.api.ElbResources.GROUP;
+import static io.gantry.control.services.elb.api.ElbResources.TAGS;
 import static io.gantry.control.services.elb.core.ElbState.GROUPS;
 
-import io.gantry.control.aws.Operations;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.DefaultVpc;
@@ -21,7 +26,6 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateTargetGroupRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateTargetGroupResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteTargetGroupRequest;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeleteTargetGroupResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeTargetGroupsRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeTargetGroupsResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.ModifyTargetGroupRequest;
@@ -36,18 +40,22 @@ final class TargetGroups {
 
     private TargetGroups() {}
 
-    static void serve(Operations operations) {
-        operations
-                .writes(CreateTargetGroupRequest.class, TargetGroups::create)
-                .reads(DescribeTargetGroupsRequest.class, TargetGroups::describe)
-                .writes(ModifyTargetGroupRequest.class, TargetGroups::modify)
-                .writes(DeleteTargetGroupRequest.class, TargetGroups::delete);
+    static void declare(ServiceApi service) {
+        service.write(CreateTargetGroupRequest.class, TargetGroups::create)
+                .creates(GROUP, request -> request.name() + "/*")
+                .rejects("TargetControlPort")
+                .restricts("TargetType", "instance and ip")
+                .restricts("Protocol", "HTTP, HTTPS, TCP, TLS, UDP and TCP_UDP")
+                .restricts("IpAddressType", "ipv4");
+        service.read(DescribeTargetGroupsRequest.class, TargetGroups::describe);
+        service.write(ModifyTargetGroupRequest.class, TargetGroups::modify).on(GROUP);
+        service.writeVoid(DeleteTargetGroupRequest.class, TargetGroups::delete).on(GROUP);
     }
 
     private static CreateTargetGroupResponse create(
             RequestContext context, CreateTargetGroupRequest request) {
-        TargetGroup wanted =
-                HealthChecks.apply(requested(context.state(), request), healthCheck(request));
+        var healthCheck = ModelCopy.into(ModifyTargetGroupRequest.builder(), request).build();
+        TargetGroup wanted = HealthChecks.apply(requested(context.state(), request), healthCheck);
         Resource<GroupRow> row = GROUPS.findByName(context.state(), request.name());
         if (row == null
                 || !wanted.toBuilder()
@@ -55,14 +63,12 @@ final class TargetGroups {
                         .build()
                         .equals(row.model().group())) {
             String arn =
-                    context.arn(
-                            ElbRequests.SERVICE,
-                            "targetgroup/" + request.name() + '/' + ElbRequests.newId(context));
+                    GROUP.arn(context.region(), request.name() + '/' + ElbRequests.newId(context));
             var model = new GroupRow(wanted.toBuilder().targetGroupArn(arn).build(), Map.of());
             row =
                     ElbRequests.put(
                             context,
-                            () -> Resource.of(arn, model).withTags(ElbTags.toMap(request.tags())));
+                            () -> Resource.of(arn, model).withTags(TAGS.validate(request, "Tags")));
         }
         return CreateTargetGroupResponse.builder()
                 .targetGroups(described(context.state(), row))
@@ -71,30 +77,29 @@ final class TargetGroups {
 
     private static TargetGroup requested(View state, CreateTargetGroupRequest request) {
         ElbRequests.validateName("target group", request.name());
-        ElbRequests.rejectMembers(request, "TargetControlPort");
         ElbRequests.requireDefault("IpAddressType", request.ipAddressTypeAsString(), "ipv4");
         String type = Objects.requireNonNullElse(request.targetTypeAsString(), "instance");
         if (!Set.of("instance", "ip").contains(type)) {
             throw ElbRequests.unsupported("the target type '%s'".formatted(type));
         }
-        require(request.protocol() != null, "A protocol must be specified");
-        require(request.port() != null, "A port must be specified");
-        require(request.vpcId() != null, "A VPC ID must be specified");
+        INVALID.unless(request.protocol() != null, "A protocol must be specified");
+        INVALID.unless(request.port() != null, "A port must be specified");
+        INVALID.unless(request.vpcId() != null, "A VPC ID must be specified");
         if (!PROTOCOLS.contains(request.protocolAsString())) {
             throw ElbRequests.unsupported(
                     "the protocol '%s'".formatted(request.protocolAsString()));
         }
-        require(
+        INVALID.unless(
                 Ec2State.VPCS.find(DefaultVpc.include(state), request.vpcId()) != null,
                 "The VPC ID '%s' is not found".formatted(request.vpcId()));
         boolean http = Attributes.isHttp(request.protocol());
         // Terraform sends an empty version if none is configured.
         String requested = Objects.requireNonNullElse(request.protocolVersion(), "");
-        require(
+        INVALID.unless(
                 http || requested.isEmpty(),
                 "A protocol version can be specified only for the protocols HTTP and HTTPS");
         String version = requested.isEmpty() ? "HTTP1" : requested.toUpperCase(Locale.ROOT);
-        require(
+        INVALID.unless(
                 Set.of("HTTP1", "HTTP2", "GRPC").contains(version),
                 "The protocol version must be HTTP1, HTTP2 or GRPC");
         return TargetGroup.builder()
@@ -108,20 +113,6 @@ final class TargetGroups {
                 .build();
     }
 
-    private static ModifyTargetGroupRequest healthCheck(CreateTargetGroupRequest request) {
-        return ModifyTargetGroupRequest.builder()
-                .healthCheckEnabled(request.healthCheckEnabled())
-                .healthCheckProtocol(request.healthCheckProtocolAsString())
-                .healthCheckPort(request.healthCheckPort())
-                .healthCheckPath(request.healthCheckPath())
-                .healthCheckIntervalSeconds(request.healthCheckIntervalSeconds())
-                .healthCheckTimeoutSeconds(request.healthCheckTimeoutSeconds())
-                .healthyThresholdCount(request.healthyThresholdCount())
-                .unhealthyThresholdCount(request.unhealthyThresholdCount())
-                .matcher(request.matcher())
-                .build();
-    }
-
     private static TargetGroup described(View state, Resource<GroupRow> row) {
         return row.model().group().toBuilder()
                 .loadBalancerArns(ElbState.balancersOf(state, row.id()))
@@ -131,19 +122,20 @@ final class TargetGroups {
     private static DescribeTargetGroupsResponse describe(
             RequestContext context, DescribeTargetGroupsRequest request) {
         Stream<Resource<GroupRow>> rows =
-                ElbRequests.select(context, GROUPS, request.targetGroupArns(), request.names());
+                ElbRequests.select(
+                        context, GROUP, GROUPS, request.targetGroupArns(), request.names());
         View state = context.state();
         String balancer = request.loadBalancerArn();
         if (balancer != null) {
-            require(
+            INVALID.unless(
                     request.targetGroupArns().isEmpty() && request.names().isEmpty(),
                     "A load balancer ARN cannot be specified together with target group names or ARNs");
-            ElbRequests.get(context, ElbState.BALANCERS, balancer);
+            BALANCER.get(context.scope(), balancer);
             rows = rows.filter(row -> ElbState.balancersOf(state, row.id()).contains(balancer));
         }
-        var page = ElbRequests.page(request, rows, Resource::id);
+        var page = PAGING.page(request, rows, Resource::id);
         return DescribeTargetGroupsResponse.builder()
-                .targetGroups(page.rows().stream().map(row -> described(state, row)).toList())
+                .targetGroups(page.map(row -> described(state, row)))
                 .nextMarker(page.nextToken())
                 .build();
     }
@@ -151,26 +143,23 @@ final class TargetGroups {
     private static ModifyTargetGroupResponse modify(
             RequestContext context, ModifyTargetGroupRequest request) {
         Resource<GroupRow> changed =
-                context.resources(GROUPS)
-                        .update(
-                                ElbRequests.validArn(GROUPS, request.targetGroupArn()),
-                                row ->
-                                        row.withModel(
-                                                new GroupRow(
-                                                        HealthChecks.apply(
-                                                                row.model().group(), request),
-                                                        row.model().attributes())));
+                GROUP.update(
+                        context,
+                        request,
+                        row ->
+                                row.withModel(
+                                        new GroupRow(
+                                                HealthChecks.apply(row.model().group(), request),
+                                                row.model().attributes())));
         return ModifyTargetGroupResponse.builder()
                 .targetGroups(described(context.state(), changed))
                 .build();
     }
 
-    private static DeleteTargetGroupResponse delete(
-            RequestContext context, DeleteTargetGroupRequest request) {
-        if (context.resources(GROUPS).find(ElbRequests.validArn(GROUPS, request.targetGroupArn()))
+    private static void delete(RequestContext context, DeleteTargetGroupRequest request) {
+        if (GROUP.find(context.scope(), ElbRequests.validArn(GROUP, request.targetGroupArn()))
                 != null) {
             context.commit(new ElbCommands.DeleteGroup(request.targetGroupArn()));
         }
-        return DeleteTargetGroupResponse.builder().build();
     }
 }

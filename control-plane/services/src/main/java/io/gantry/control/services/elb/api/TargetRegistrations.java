@@ -1,11 +1,11 @@
 package io.gantry.control.services.elb.api;
 
-import static io.gantry.control.services.elb.core.ElbState.GROUPS;
+import static io.gantry.control.services.elb.api.ElbResources.GROUP;
 
 import io.gantry.common.model.IpRange;
 import io.gantry.control.aws.AwsErrors;
-import io.gantry.control.aws.Operations;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
@@ -16,17 +16,16 @@ import io.gantry.control.services.elb.core.ElbCommands.Registration;
 import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.TargetRow;
 import io.gantry.control.services.elb.core.Targets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Subnet;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeregisterTargetsRequest;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.DeregisterTargetsResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeTargetHealthRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeTargetHealthResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.RegisterTargetsRequest;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.RegisterTargetsResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetDescription;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetHealth;
@@ -53,15 +52,14 @@ final class TargetRegistrations {
         this.ports = ports;
     }
 
-    void serve(Operations operations) {
-        operations
-                .writes(RegisterTargetsRequest.class, this::register)
-                .writes(DeregisterTargetsRequest.class, TargetRegistrations::deregister)
-                .reads(DescribeTargetHealthRequest.class, TargetRegistrations::describe);
-    }
-
-    private static TargetGroup group(RequestContext context, String arn) {
-        return ElbRequests.get(context, GROUPS, arn).model().group();
+    void declare(ServiceApi service) {
+        service.writeVoid(RegisterTargetsRequest.class, this::register)
+                .on(GROUP)
+                .rejects("Targets.QuicServerId");
+        service.writeVoid(DeregisterTargetsRequest.class, TargetRegistrations::deregister)
+                .on(GROUP);
+        service.read(DescribeTargetHealthRequest.class, TargetRegistrations::describe)
+                .withoutEffect("Include");
     }
 
     private static int port(TargetGroup group, TargetDescription target) {
@@ -72,9 +70,8 @@ final class TargetRegistrations {
         return TargetRow.key(group.targetGroupArn(), target.id(), port(group, target));
     }
 
-    private RegisterTargetsResponse register(
-            RequestContext context, RegisterTargetsRequest request) {
-        TargetGroup group = group(context, request.targetGroupArn());
+    private void register(RequestContext context, RegisterTargetsRequest request) {
+        TargetGroup group = GROUP.get(context, request).model().group();
         State state = context.state();
         List<Subnet> subnets = subnets(state, group);
         List<Registration> targets =
@@ -82,12 +79,11 @@ final class TargetRegistrations {
                         .map(target -> registration(state, group, subnets, target))
                         .toList();
         context.commit(new ElbCommands.RegisterTargets(group.targetGroupArn(), targets));
-        return RegisterTargetsResponse.builder().build();
     }
 
     private Registration registration(
             State state, TargetGroup group, List<Subnet> subnets, TargetDescription target) {
-        ElbRequests.rejectMembers(target, "QuicServerId");
+
         int port = port(group, target);
         if (group.targetType() == TargetTypeEnum.INSTANCE) {
             String address = ports.address(state, target.id(), port);
@@ -130,18 +126,16 @@ final class TargetRegistrations {
         return null;
     }
 
-    private static DeregisterTargetsResponse deregister(
-            RequestContext context, DeregisterTargetsRequest request) {
-        TargetGroup group = group(context, request.targetGroupArn());
+    private static void deregister(RequestContext context, DeregisterTargetsRequest request) {
+        TargetGroup group = GROUP.get(context, request).model().group();
         context.commit(
                 new ElbCommands.DeregisterTargets(
                         request.targets().stream().map(target -> key(group, target)).toList()));
-        return DeregisterTargetsResponse.builder().build();
     }
 
     private static DescribeTargetHealthResponse describe(
             RequestContext context, DescribeTargetHealthRequest request) {
-        TargetGroup group = group(context, request.targetGroupArn());
+        TargetGroup group = GROUP.get(context, request).model().group();
         State state = context.state();
         boolean inUse = !ElbState.balancersOf(state, group.targetGroupArn()).isEmpty();
         List<Subnet> subnets = subnets(state, group);
@@ -155,39 +149,22 @@ final class TargetRegistrations {
                                                         .port(row.port())
                                                         .build())
                         : request.targets().stream();
-        return DescribeTargetHealthResponse.builder()
-                .targetHealthDescriptions(
-                        targets.map(
-                                        target -> {
-                                            int port = port(group, target);
-                                            Subnet subnet = subnetOf(subnets, target.id());
-                                            return TargetHealthDescription.builder()
-                                                    .target(
-                                                            each ->
-                                                                    each.id(target.id())
-                                                                            .port(port)
-                                                                            .availabilityZone(
-                                                                                    subnet == null
-                                                                                            ? null
-                                                                                            : subnet
-                                                                                                    .availabilityZone()))
-                                                    .healthCheckPort(
-                                                            group.healthCheckPort()
-                                                                            .equals(
-                                                                                    HealthChecks
-                                                                                            .TRAFFIC_PORT)
-                                                                    ? String.valueOf(port)
-                                                                    : group.healthCheckPort())
-                                                    .targetHealth(
-                                                            health(
-                                                                    state.get(
-                                                                            Targets.TABLE,
-                                                                            key(group, target)),
-                                                                    inUse))
-                                                    .build();
-                                        })
-                                .toList())
-                .build();
+        var described = new ArrayList<TargetHealthDescription>();
+        for (TargetDescription target : targets.toList()) {
+            int port = port(group, target);
+            Subnet subnet = subnetOf(subnets, target.id());
+            String zone = subnet == null ? null : subnet.availabilityZone();
+            boolean trafficPort = group.healthCheckPort().equals(HealthChecks.TRAFFIC_PORT);
+            described.add(
+                    TargetHealthDescription.builder()
+                            .target(each -> each.id(target.id()).port(port).availabilityZone(zone))
+                            .healthCheckPort(
+                                    trafficPort ? String.valueOf(port) : group.healthCheckPort())
+                            .targetHealth(
+                                    health(state.get(Targets.TABLE, key(group, target)), inUse))
+                            .build());
+        }
+        return DescribeTargetHealthResponse.builder().targetHealthDescriptions(described).build();
     }
 
     private static TargetHealth health(@Nullable TargetRow target, boolean inUse) {
