@@ -166,7 +166,11 @@ public final class Ec2Operations {
             if (reply == null) {
                 plan.accept(edit, request);
                 stopIfDryRun(request);
-                reply = context.log().commit(edit.command());
+                Ec2Change change = edit.command();
+                if (change.writes().isEmpty()) {
+                    return change.ids();
+                }
+                reply = context.log().commit(change);
             }
             switch (reply) {
                 case Ec2Change.Applied applied -> {

@@ -175,4 +175,14 @@ final class Ec2Resources {
         List<String> ids = RequestMembers.texts(request, "LaunchTemplateId");
         return row == null ? ids : Edit.plus(ids, row.id());
     }
+
+    /** Only this permission gets the request's tags, which must not grant access to the group. */
+    static List<Permission> tagsNewRules(Scope scope, SdkPojo request) {
+        Map<String, String> tags = RequestMembers.tags(request, "TagSpecifications.Tags");
+        Permission tagging =
+                Permission.of("ec2:CreateTags", RULE.arn(scope.region(), "*"))
+                        .withRequestTags(tags)
+                        .with("ec2:CreateAction", scope.action().substring("ec2:".length()));
+        return tags.isEmpty() ? List.of() : List.of(tagging);
+    }
 }

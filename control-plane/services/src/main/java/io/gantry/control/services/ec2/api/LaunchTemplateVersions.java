@@ -50,6 +50,8 @@ final class LaunchTemplateVersions {
                         NAMED + "LaunchTemplateData! SourceVersion VersionDescription",
                         LaunchTemplateVersions::create,
                         LaunchTemplateVersions::createLaunchTemplateVersionResponse)
+                .sensitive()
+                .idempotentBy("ClientToken")
                 .on(TEMPLATE, Ec2Resources::templateIds);
         ec2.writes(
                         DeleteLaunchTemplateVersionsRequest.class,

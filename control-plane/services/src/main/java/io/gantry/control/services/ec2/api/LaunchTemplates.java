@@ -44,14 +44,15 @@ final class LaunchTemplates {
 
     static void serve(Ec2Operations ec2) {
         ec2.creates(
-                CreateLaunchTemplateRequest.class,
-                "LaunchTemplateName! LaunchTemplateData! VersionDescription",
-                "lt",
-                LaunchTemplates::create,
-                (scope, id) ->
-                        CreateLaunchTemplateResponse.builder()
-                                .launchTemplate(LISTING.one(scope, id))
-                                .build());
+                        CreateLaunchTemplateRequest.class,
+                        "LaunchTemplateName! LaunchTemplateData! VersionDescription",
+                        "lt",
+                        LaunchTemplates::create,
+                        (scope, id) ->
+                                CreateLaunchTemplateResponse.builder()
+                                        .launchTemplate(LISTING.one(scope, id))
+                                        .build())
+                .sensitive();
         ec2.writes(
                         ModifyLaunchTemplateRequest.class,
                         NAMED + "DefaultVersion",
@@ -60,6 +61,7 @@ final class LaunchTemplates {
                                 ModifyLaunchTemplateResponse.builder()
                                         .launchTemplate(LISTING.one(scope, ids.getFirst()))
                                         .build())
+                .idempotentBy("ClientToken")
                 .on(TEMPLATE, Ec2Resources::templateIds);
         ec2.writes(
                         DeleteLaunchTemplateRequest.class,

@@ -69,6 +69,7 @@ final class SecurityGroupRules {
                         MEMBERS,
                         (edit, request) -> new SecurityGroupRules(edit, request).authorize(false),
                         SecurityGroupRules::authorizeSecurityGroupIngressResponse)
+                .alsoNeeds(Ec2Resources::tagsNewRules)
                 .on(GROUP, Ec2Resources::groupIds)
                 .rejectsInHandler("IpPermissions.PrefixListIds");
         ec2.writes(
@@ -76,6 +77,7 @@ final class SecurityGroupRules {
                         MEMBERS,
                         (edit, request) -> new SecurityGroupRules(edit, request).authorize(true),
                         SecurityGroupRules::authorizeSecurityGroupEgressResponse)
+                .alsoNeeds(Ec2Resources::tagsNewRules)
                 .on(GROUP)
                 .rejectsInHandler("IpPermissions.PrefixListIds");
         ec2.writes(

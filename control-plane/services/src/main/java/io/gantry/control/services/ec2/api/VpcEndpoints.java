@@ -110,9 +110,13 @@ final class VpcEndpoints {
         ec2.lists(DescribeVpcEndpointsRequest.class, "VpcEndpointIds", LISTING, "VpcEndpoints");
         // Terraform looks up the prefix list of each endpoint's service; no service has one here.
         ec2.reads(
-                DescribePrefixListsRequest.class,
-                "",
-                (_, _) -> DescribePrefixListsResponse.builder().prefixLists(List.of()).build());
+                        DescribePrefixListsRequest.class,
+                        "",
+                        (_, _) ->
+                                DescribePrefixListsResponse.builder()
+                                        .prefixLists(List.of())
+                                        .build())
+                .validates(Filters.PAGING::of);
     }
 
     private static void modifyVpcEndpoint(Edit edit, ModifyVpcEndpointRequest request) {
