@@ -123,4 +123,17 @@ class SecurityGroupApiTest {
         ec2.revokeSecurityGroupIngress(r -> r.groupId(web).securityGroupRuleIds(rule));
         assertThat(described().ipPermissions()).isEmpty();
     }
+
+    @Test
+    void changesOfRulesReturnTrue() {
+        var held = ec2.describeSecurityGroups().securityGroups().getFirst();
+        var updated =
+                ec2.updateSecurityGroupRuleDescriptionsEgress(
+                        r -> r.groupId(held.groupId()).ipPermissions(held.ipPermissionsEgress()));
+        var revoked =
+                ec2.revokeSecurityGroupEgress(
+                        r -> r.groupId(held.groupId()).ipPermissions(held.ipPermissionsEgress()));
+        assertThat(updated.returnValue()).isTrue();
+        assertThat(revoked.returnValue()).isTrue();
+    }
 }

@@ -100,8 +100,9 @@ public final class Ec2Operations {
     /** Serves a write whose response only confirms it. */
     <Q extends SdkPojo> Operation<Q> writes(
             Class<Q> type, String members, BiConsumer<Edit, Q> plan) {
-        return writes(
-                type, members, plan, (_, _) -> SdkModels.response(type, Map.of("Return", true)));
+        // The SDK has two names for this member.
+        var confirmation = Map.of("Return", true, "ReturnValue", true);
+        return writes(type, members, plan, (_, _) -> SdkModels.response(type, confirmation));
     }
 
     /**
