@@ -13,7 +13,14 @@ import java.util.concurrent.TimeUnit;
 
 /** A semaphore that gives each account its {@link FairShare}, and serves its waiters in order. */
 public final class SharedSlots {
-    private record Waiter(FairShare share, String account, int count, CountDownLatch granted) {}
+    private record Waiter(FairShare share, String account, int count, CountDownLatch granted) {
+        /**
+         * Without reserves all wait in one queue, so that small requests cannot starve large ones.
+         */
+        String queue() {
+            return share.accounts().size() == 1 ? FairShare.NO_ACCOUNT : account;
+        }
+    }
 
     private final int capacity;
     private final int minReserve;
@@ -76,12 +83,12 @@ public final class SharedSlots {
         var blocked = new HashSet<String>();
         for (var each = waiters.iterator(); each.hasNext(); ) {
             Waiter waiter = each.next();
-            if (!blocked.contains(waiter.account())
+            if (!blocked.contains(waiter.queue())
                     && take(waiter.share(), waiter.account(), waiter.count())) {
                 each.remove();
                 waiter.granted().countDown();
             } else {
-                blocked.add(waiter.account());
+                blocked.add(waiter.queue());
             }
         }
     }

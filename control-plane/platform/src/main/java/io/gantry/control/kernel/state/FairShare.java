@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Divides a capacity between accounts. Half of it is reserved for them in equal parts, and an
- * account may take all that is free except the unused reserves of the others.
+ * account may take all that is free except the unused reserves of the others. A single account has
+ * no reserve.
  *
  * @param accounts those whose reserves are withheld from the others
  * @param minReserve the smallest amount that is of use
@@ -47,7 +48,7 @@ public record FairShare(long capacity, Set<String> accounts, long minReserve) {
 
     /** Whether one of several accounts holds less than its reserve. */
     public boolean isBelowReserve(String account, Map<String, Long> held) {
-        return accounts.size() > 1 && unusedReserve(account, held) > 0;
+        return unusedReserve(account, held) > 0;
     }
 
     /**
@@ -58,7 +59,7 @@ public record FairShare(long capacity, Set<String> accounts, long minReserve) {
     }
 
     private long unusedReserve(String account, Map<String, Long> held) {
-        if (account.equals(NO_ACCOUNT) || accounts.isEmpty()) {
+        if (account.equals(NO_ACCOUNT) || accounts.size() < 2) {
             return 0;
         }
         long reserve = Math.max(minReserve, capacity / 2 / accounts.size());
