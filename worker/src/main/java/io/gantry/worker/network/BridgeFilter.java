@@ -12,12 +12,17 @@ import java.util.stream.Stream;
  * LAN.
  */
 public final class BridgeFilter {
+    private final Shell host;
     private final String agentId;
     private final String table;
     private String applied = "";
-    private String listed = "";
 
     public BridgeFilter(String agentId) {
+        this(Shell.HOST, agentId);
+    }
+
+    BridgeFilter(Shell host, String agentId) {
+        this.host = host;
         this.agentId = agentId;
         table = "gantry_accounts_" + digits(agentId);
     }
@@ -36,16 +41,10 @@ public final class BridgeFilter {
     /** Separates exactly these accounts; writes only if the table is different. */
     public void reconcile(Collection<String> accounts) throws IOException {
         String script = script(accounts);
-        if (!script.equals(applied) || !list().equals(listed)) {
-            Shell.HOST.run(script, "nft", "-f", "-");
-            listed = list();
-            // A firewall may have flushed the rules before they were listed.
-            applied = listed.contains("drop") ? script : "";
+        if (!script.equals(applied) || HostFilter.lacksRules(host, table, script)) {
+            host.run(script, "nft", "-f", "-");
+            applied = script;
         }
-    }
-
-    private String list() throws IOException {
-        return Shell.HOST.outputOrNothing("nft", "list", "table", "ip", table);
     }
 
     private String script(Collection<String> accounts) {
@@ -90,9 +89,14 @@ public final class BridgeFilter {
                                         "iifname \"%s\" oifname \"%s\"".formatted(device, bridge)));
     }
 
-    /** Drops what is neither a reply nor sent to a published port. */
+    /**
+     * Drops what is neither a reply nor sent to a published port, also of a connection that began
+     * while the rules were missing.
+     */
     private static Stream<String> dropDirect(String path) {
-        return Stream.of("ct state invalid", "ct state new ct status & dnat == 0")
+        return Stream.of(
+                        "ct state invalid",
+                        "ct state new,established ct direction original ct status & dnat == 0")
                 .map(state -> "forward " + path + ' ' + state + " drop");
     }
 }

@@ -65,7 +65,7 @@ final class HostFilter {
     /** Restores what was applied for these routers and is gone. */
     void repair(Map<Uplink, LocalVpc> routers) throws IOException {
         for (var table : tables.entrySet()) {
-            if (lacksRules(table.getKey(), table.getValue())) {
+            if (lacksRules(host, table.getKey(), table.getValue())) {
                 log.atWarn().addKeyValue("table", table.getKey()).log("restoring nftables rules");
                 host.run(table.getValue(), "nft", "-f", "-");
                 deleteUntranslatedFlows(routers);
@@ -79,7 +79,7 @@ final class HostFilter {
     }
 
     /** The scripts add each rule by a statement of its own. */
-    private boolean lacksRules(String table, String script) throws IOException {
+    static boolean lacksRules(Shell host, String table, String script) throws IOException {
         long expected = script.lines().filter(line -> line.startsWith("add rule ")).count();
         return expected > 0
                 && expected
