@@ -31,6 +31,12 @@ final class RecentSamples {
     /** A batch that has not been stored for this long is from a node that stopped. */
     private static final Duration ORPHANED = Duration.ofSeconds(90);
 
+    /** A segment is built in memory, where it takes up to five times the size of its keys. */
+    private static final long MAX_SEGMENT_KEY_BYTES = 16 << 20;
+
+    /** A segment holds whole batches, so a batch with more is closed early. */
+    private static final long MAX_BATCH_KEY_BYTES = MAX_SEGMENT_KEY_BYTES / 2;
+
     /** The buffered points that are in none of the segments, and the segments. */
     record Snapshot(SortedMap<String, List<Point>> points, List<MetricSegment> segments) {}
 
@@ -42,6 +48,7 @@ final class RecentSamples {
     private final SampleBuffer buffer = new SampleBuffer();
     private final Set<String> openKeys = new HashSet<>();
     private long openBatch = 1;
+    private long openKeyBytes;
 
     RecentSamples(NodeContext node) {
         this.node = node;
@@ -72,14 +79,18 @@ final class RecentSamples {
                     .patrol()
                     .after(BATCH_DELAY, () -> node.storage().executor().execute(this::publish));
         }
-        openKeys.addAll(keys);
+        boolean hadRoom = openKeyBytes <= MAX_BATCH_KEY_BYTES;
         long now = node.clock().nowMillis();
         for (int i = 0; i < keys.size(); i++) {
+            openKeyBytes += openKeys.add(keys.get(i)) ? keys.get(i).length() : 0;
             Sample sample = samples.get(i);
             buffer.add(
                     keys.get(i),
                     new Point(self, openBatch, sample.atMillis(), sample.statistics()),
                     now);
+        }
+        if (hadRoom && openKeyBytes > MAX_BATCH_KEY_BYTES) {
+            node.storage().executor().execute(this::publish);
         }
         return null;
     }
@@ -98,6 +109,7 @@ final class RecentSamples {
                             openKeys,
                             point -> point.batch() == batch && point.origin().equals(self));
             openKeys.clear();
+            openKeyBytes = 0;
         }
         if (node.live().nodes() > 1) {
             var block = new Block();
@@ -178,20 +190,28 @@ final class RecentSamples {
                     last++;
                 }
             }
-            long end = last;
-            if (end >= batches.firstKey()) {
-                all.add(
-                        new Unstored(
-                                origin,
-                                after,
-                                end,
-                                buffer.select(
-                                        buffer.keys("", ""),
-                                        point ->
-                                                point.batch() <= end
-                                                        && point.origin().equals(origin))));
+            while (!batches.subMap(after, false, Math.max(after, last), true).isEmpty()) {
+                all.add(firstSegment(origin, after, last));
+                after = all.getLast().last();
             }
         }
         return all;
+    }
+
+    /** The first batch of a range, and further ones that fit into its segment. */
+    private Unstored firstSegment(String origin, long after, long last) {
+        SortedMap<String, List<Point>> points =
+                buffer.select(
+                        buffer.keys("", ""),
+                        point ->
+                                point.batch() > after
+                                        && point.batch() <= last
+                                        && point.origin().equals(origin));
+        long first = buffer.batches(origin).tailMap(after, false).firstKey();
+        return first < last
+                        && points.keySet().stream().mapToLong(String::length).sum()
+                                > MAX_SEGMENT_KEY_BYTES
+                ? firstSegment(origin, after, (first + last) / 2)
+                : new Unstored(origin, after, last, points);
     }
 }
