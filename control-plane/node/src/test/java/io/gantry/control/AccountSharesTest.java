@@ -6,22 +6,32 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.blob.ContentSweeper;
 import io.gantry.control.aws.content.ContentLimits;
+import io.gantry.control.kernel.blob.BlobStore;
 import io.gantry.control.kernel.blob.MemoryBlobStore;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Transitions;
+import io.gantry.control.services.cloudformation.deployment.StackDocuments;
+import io.gantry.control.services.cloudwatch.core.MetricSegments;
 import io.gantry.control.services.elb.core.BalancerAddresses;
+import io.gantry.control.services.logs.store.BatchWriter;
+import io.gantry.control.services.logs.store.SegmentCodec;
 import io.gantry.control.services.s3.core.BucketCommands;
 import io.gantry.control.services.s3.core.BucketRow;
 import io.gantry.control.services.s3.core.S3State;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -171,9 +181,7 @@ class AccountSharesTest {
 
     @Test
     void metricBuffer() {
-        node.submit(
-                new Command.CreateAccountKey(
-                        new InstallationIdentity.AccessKey("AKIATENANT", "secret"), TENANT));
+        addTenant();
         // Three quarters of 72 MiB, in requests of about 0.6 MB.
         assertThat(fill("the metric buffer", this::putMetrics)).isBetween(90, 96);
     }
@@ -200,5 +208,69 @@ class AccountSharesTest {
                         .toList();
         node.client(CloudWatchClient.builder(), region, account)
                 .putMetricData(r -> r.namespace(name).metricData(data));
+    }
+
+    @Test
+    void longMetricKeysAreStoredInSeveralSegments() {
+        for (int i = 0; i < 32; i++) {
+            putMetrics(TestNode.REGION, TestNode.ACCOUNT, "name" + i);
+        }
+        node.time.advance(Duration.ofSeconds(21));
+
+        assertThat(node.log.state().get(MetricSegments.SEGMENTS).size()).isGreaterThan(1);
+        var restarted = new TestNode(node.log.state(), node.context.storage());
+        assertThat(
+                        restarted
+                                .client(CloudWatchClient.builder())
+                                .listMetrics(r -> r.metricName("m7"))
+                                .metrics())
+                .hasSize(32);
+    }
+
+    private void addTenant() {
+        node.submit(
+                new Command.CreateAccountKey(
+                        new InstallationIdentity.AccessKey("AKIATENANT", "secret"), TENANT));
+    }
+
+    @Test
+    void stackDocuments() {
+        addTenant();
+        assertThat(
+                        fill(
+                                "the object-quota",
+                                (_, account, _) ->
+                                        new StackDocuments(node.context)
+                                                .ownedBy(account)
+                                                .write("x".repeat(100_000))))
+                .isEqualTo(7);
+    }
+
+    @Test
+    void waitingLogBatches() throws Exception {
+        addTenant();
+        var stalled = new CompletableFuture<Void>();
+        var blobs =
+                (BlobStore)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {BlobStore.class},
+                                (_, _, _) -> stalled.join());
+        var storage = new NodeContext.Storage(blobs, 1, new ContentLimits(1), Runnable::run);
+        var writer = new BatchWriter(new TestNode(node.log.state(), storage).context);
+        var batch = new SegmentCodec.Encoded(new byte[1], 1);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var writes = new ExecutorCompletionService<>(threads);
+            try {
+                for (int i = 0; i <= 768; i++) {
+                    var _ = writes.submit(() -> writer.write(TENANT, batch));
+                }
+                assertThatThrownBy(() -> writes.take().get())
+                        .hasMessageContaining("share of the node's log buffer");
+            } finally {
+                stalled.complete(null);
+            }
+        }
+        assertThat(writer.write(TENANT, batch)).as("the slots are released").isNotNull();
     }
 }

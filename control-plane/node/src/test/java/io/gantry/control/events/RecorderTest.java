@@ -1,6 +1,7 @@
 package io.gantry.control.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -18,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -182,5 +186,43 @@ class RecorderTest {
         String events = told(store, elsewhere, "since", "1d");
         assertThat(ids(events)).hasSize(30).doesNotHaveDuplicates();
         assertThat(events).contains("\"region\":\"eu-west-1\"").doesNotContain("us-east-1");
+    }
+
+    @Test
+    void anAccountLeavesEventStreamsForOthers() throws IOException {
+        // With so many accounts, each has one stream reserved and may take half of the 500.
+        Set<String> accounts =
+                IntStream.range(0, 500).mapToObj(String::valueOf).collect(Collectors.toSet());
+        var account = new AtomicReference<>("1");
+        var key = new InstallationIdentity.AccessKey("A", "S");
+        ObjectNode request = JsonMapper.shared().createObjectNode().put("follow", "false");
+        try (EventStore store = store("n1")) {
+            var streams =
+                    new EventStream(
+                            store,
+                            _ -> new InstallationIdentity(HOME.region(), account.get(), key),
+                            () -> accounts,
+                            CLOCK);
+            var nesting =
+                    new ByteArrayOutputStream() {
+                        int open;
+
+                        @Override
+                        public void write(byte[] heartbeat) throws IOException {
+                            if (++open < 250) {
+                                streams.open(request).writeTo(this);
+                                return;
+                            }
+                            assertThatThrownBy(() -> streams.open(request))
+                                    .hasMessageContaining("share of the node's event streams");
+                            account.set("2");
+                            assertThat(streams.open(request)).isNotNull();
+                        }
+                    };
+            streams.open(request).writeTo(nesting);
+            assertThat(nesting.open).isEqualTo(250);
+            account.set("1");
+            assertThat(streams.open(request)).as("the streams are released").isNotNull();
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.gantry.control.aws.JsonForm;
 import io.gantry.control.aws.ServiceEvents;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.eventbridge.core.InvocationQueue;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import software.amazon.awssdk.services.cloudwatch.model.Dimension;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.ContainerOverride;
 import software.amazon.awssdk.services.eventbridge.model.ConnectionQueryStringParameter;
 import software.amazon.awssdk.services.eventbridge.model.EventBus;
 import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
@@ -499,5 +501,43 @@ final class RulesTest extends EventsFixture {
 
         assertThat(results.get(65).errorCode()).isNull();
         assertThat(results.getLast().errorCode()).isEqualTo("ThrottlingException");
+    }
+
+    @Test
+    void waitingEventsOfEcsLeaveAQuarterOfTheBufferForAnotherAccount() {
+        node.submit(
+                new Command.CreateAccountKey(
+                        new InstallationIdentity.AccessKey("AKIATENANT", "secret"),
+                        "111122223333"));
+        rule(
+                json("{'detail':{'startedBy':['me']}}"),
+                webhook()
+                        .inputTransformer(
+                                t ->
+                                        t.inputPathsMap(
+                                                        Map.of(
+                                                                "c",
+                                                                "$.detail.overrides.containerOverrides[0].command[0]"))
+                                                .inputTemplate('"' + "<c>".repeat(100) + '"')));
+        Target target = events.listTargetsByRule(r -> r.rule("r")).targets().getFirst();
+        events.putTargets(
+                r ->
+                        r.rule("r")
+                                .targets(
+                                        target.toBuilder().id("u").build(),
+                                        target.toBuilder().id("v").build()));
+        var override = ContainerOverride.builder().name("job").command("x".repeat(5_000)).build();
+        for (int i = 0; i < 2; i++) {
+            ecs.runTask(
+                    r ->
+                            r.taskDefinition("job")
+                                    .startedBy("me")
+                                    .count(10)
+                                    .overrides(o -> o.containerOverrides(override)));
+        }
+        pass(5);
+
+        // Each of the 60 invocations takes 0.48 MiB: 32 MiB hold all, and 24 MiB do not.
+        assertThat(posts.size()).isBetween(50, 52);
     }
 }
