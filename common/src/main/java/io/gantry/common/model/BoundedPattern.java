@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * A regular expression whose cost is bounded, whoever chooses it or the text.
+ * A regular expression whose cost is bounded for any pattern and text.
  *
  * <p>Java's engine, which is the faster one on ordinary input, gets a few steps for each character.
  * RE2/J decides the rest in linear time. What RE2 cannot express, such as look-arounds and
