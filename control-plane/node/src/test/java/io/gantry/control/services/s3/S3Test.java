@@ -25,6 +25,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.resourcegroupstaggingapi.ResourceGroupsTaggingApiClient;
+import software.amazon.awssdk.services.resourcegroupstaggingapi.model.TagResourcesRequest;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
@@ -534,5 +536,27 @@ class S3Test {
                         s3.putObject(
                                 r -> r.bucket(BUCKET).key("k").tagging("aws:old=1"),
                                 RequestBody.empty()));
+    }
+
+    @Test
+    void theTaggingApiKeepsAConcurrentChange() {
+        var tagging = node.client(ResourceGroupsTaggingApiClient.builder());
+        var request =
+                TagResourcesRequest.builder()
+                        .resourceARNList("arn:aws:s3:::data")
+                        .tags(Map.of("mine", "1"))
+                        .build();
+        node.log.squeezeIn(
+                new BucketCommands.Configure(
+                        node.log.state().get(S3State.BUCKETS).get(BUCKET).ref(),
+                        "tagging",
+                        "{\"TagSet\":[{\"Key\":\"theirs\",\"Value\":\"2\"}]}"));
+
+        assertThatThrownBy(() -> tagging.tagResources(request))
+                .hasMessageContaining("Status Code: 503");
+        assertThat(tagging.tagResources(request).failedResourcesMap()).isEmpty();
+        assertThat(s3.getBucketTagging(r -> r.bucket(BUCKET)).tagSet())
+                .extracting(tag -> tag.key())
+                .containsExactly("mine", "theirs");
     }
 }

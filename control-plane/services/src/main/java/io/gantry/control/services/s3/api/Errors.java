@@ -13,13 +13,13 @@ final class Errors {
     static AwsServiceException of(Reply.Rejected rejected) {
         String code = rejected.code();
         int status =
-                code.startsWith("NoSuch")
-                        ? 404
-                        : code.equals("PreconditionFailed")
-                                ? 412
-                                : code.startsWith("Bucket") || code.equals("OperationAborted")
-                                        ? 409
-                                        : 400;
+                switch (code) {
+                    case "OperationAborted" -> 409;
+                    case "PreconditionFailed" -> 412;
+                    case "SlowDown" -> 503;
+                    default ->
+                            code.startsWith("NoSuch") ? 404 : code.startsWith("Bucket") ? 409 : 400;
+                };
         return AwsErrors.of(status, code, rejected.message());
     }
 

@@ -7,6 +7,8 @@ import io.gantry.control.aws.SdkTags;
 import io.gantry.control.aws.api.TagCalls;
 import io.gantry.control.aws.api.TagRules;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.services.s3.core.BucketCommands.Configure;
+import io.gantry.control.services.s3.core.BucketCommands.ConfigureIf;
 import io.gantry.control.services.s3.core.BucketRow;
 import io.gantry.control.services.s3.core.ObjectCommands;
 import io.gantry.control.services.s3.core.ObjectRow;
@@ -17,6 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.core.interceptor.ExecutionAttribute;
 import software.amazon.awssdk.services.s3.model.DeleteBucketTaggingRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectTaggingRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectTaggingResponse;
@@ -37,6 +40,10 @@ final class TaggingApi {
 
     private static final ErrorType INVALID = new ErrorType("InvalidTag");
     static final TagRules RULES = new TagRules("s3:TagResource", INVALID);
+
+    /** The bucket whose tags the Resource Groups Tagging API derived a request from. */
+    private static final ExecutionAttribute<BucketRow> DERIVED_FROM =
+            new ExecutionAttribute<>("gantry.bucket");
 
     private TaggingApi() {}
 
@@ -68,7 +75,17 @@ final class TaggingApi {
 
     private static void putTagging(BucketCall call, PutBucketTaggingRequest request) {
         List<Tag> tags = request.tagging().tagSet();
-        Setting.TAGS.put(call, tags.isEmpty() ? null : ofBucket(tags, tagsOf(call.bucket())));
+        String value =
+                tags.isEmpty() ? null : Setting.TAGS.encode(ofBucket(tags, tagsOf(call.bucket())));
+        var change = new Configure(call.bucket().ref(), Setting.TAGS.name(), value);
+        BucketRow read =
+                request.overrideConfiguration()
+                        .map(it -> it.executionAttributes().getAttribute(DERIVED_FROM))
+                        .orElse(null);
+        call.commit(
+                read == null || call.root().level() < ConfigureIf.LEVEL
+                        ? change
+                        : new ConfigureIf(change, read.settings().get(change.setting())));
     }
 
     private static SdkPojo getObjectTagging(BucketCall call, GetObjectTaggingRequest request) {
@@ -103,6 +120,7 @@ final class TaggingApi {
     private static SdkPojo replacement(Resource<BucketRow> bucket) {
         return PutBucketTaggingRequest.builder()
                 .bucket(bucket.id())
+                .overrideConfiguration(it -> it.putExecutionAttribute(DERIVED_FROM, bucket.model()))
                 .tagging(tagging -> tagging.tagSet(list(bucket.tags())))
                 .build();
     }

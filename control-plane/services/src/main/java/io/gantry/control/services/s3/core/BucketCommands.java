@@ -3,6 +3,7 @@ package io.gantry.control.services.s3.core;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Tx;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,11 @@ public final class BucketCommands {
     /** Replaces one setting; null removes it. */
     public record Configure(BucketRow.Ref bucket, String setting, @Nullable String value)
             implements Command {}
+
+    /** Replaces one setting, unless it no longer has the expected value. */
+    public record ConfigureIf(Configure change, @Nullable String expected) implements Command {
+        public static final int LEVEL = 3;
+    }
 
     /** Deletes an empty bucket with its incomplete uploads, in the bucket's account and region. */
     public record Delete(BucketRow.Ref bucket) implements Command {}
@@ -55,6 +61,16 @@ public final class BucketCommands {
                         bucket.createdMillis(),
                         settings));
         return Reply.DONE;
+    }
+
+    static Reply configureIf(Tx tx, ConfigureIf command) {
+        BucketRow bucket = command.change.bucket.find(tx);
+        return bucket == null
+                        || Objects.equals(
+                                bucket.settings().get(command.change.setting), command.expected)
+                ? configure(tx, command.change)
+                : new Reply.Rejected(
+                        "SlowDown", "Another request has changed the bucket. Try again.");
     }
 
     static Reply delete(Tx tx, Delete command) {

@@ -67,6 +67,11 @@ public final class S3State {
                         2,
                         BucketCommands.Configure.class,
                         BucketCommands::configure)
+                .command(
+                        "s3.configureBucketIf",
+                        BucketCommands.ConfigureIf.LEVEL,
+                        BucketCommands.ConfigureIf.class,
+                        BucketCommands::configureIf)
                 .command("s3.deleteBucket", 2, BucketCommands.Delete.class, BucketCommands::delete)
                 .command("s3.putObject", 2, ObjectCommands.Put.class, ObjectCommands::put)
                 .command("s3.tagObject", 2, ObjectCommands.Tag.class, ObjectCommands::tag)
