@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import software.amazon.awssdk.services.sns.SnsClient;
+import software.amazon.awssdk.services.sns.model.MessageAttributeValue;
+import software.amazon.awssdk.services.sns.model.PublishRequest;
 
 /** Secrets reach neither the audit files nor the events of stacks. */
 final class SecretMaskingTest {
@@ -128,5 +132,40 @@ final class SecretMaskingTest {
         assertThat(mask.apply("a pin, 'correct' and Correct-Horse."))
                 .isEqualTo("a ****, '****' and ****.");
         assertThat(SecretMask.of(List.of("x".repeat(2 << 20))).apply("anything")).isEqualTo("****");
+    }
+
+    @Test
+    void whatIsStoredEncryptedIsNotAudited() throws IOException {
+        var sns = node.client(SnsClient.builder());
+        var events = node.client(EventBridgeClient.builder());
+        String topic = sns.createTopic(r -> r.name("t")).topicArn();
+        var attribute =
+                MessageAttributeValue.builder().dataType("String").stringValue("hunter2").build();
+        var message =
+                PublishRequest.builder()
+                        .topicArn(topic)
+                        .subject("hunter2")
+                        .message("m")
+                        .messageAttributes(Map.of("card", attribute))
+                        .build();
+        var target =
+                Target.builder()
+                        .id("t")
+                        .arn(topic)
+                        .httpParameters(h -> h.pathParameterValues("hunter2"))
+                        .build();
+        String audit =
+                audited(
+                        () -> {
+                            sns.publish(message);
+                            assertThatThrownBy(
+                                            () ->
+                                                    events.putTargets(
+                                                            r -> r.rule("r").targets(target)))
+                                    .hasMessageContaining("Status Code: 400");
+                        });
+        assertThat(audit)
+                .contains("Subject", "card", "PathParameterValues")
+                .doesNotContain("hunter2");
     }
 }

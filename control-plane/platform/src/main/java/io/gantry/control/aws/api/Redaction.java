@@ -115,7 +115,7 @@ public final class Redaction {
             apply(member.shape(), value);
         } else if (byType && value instanceof ObjectNode options) {
             List.copyOf(options.propertyNames()).forEach(name -> options.put(name, HIDDEN));
-        } else if (byType && value.isArray()) {
+        } else if (byType && value.isArray() && value.valueStream().allMatch(JsonNode::isObject)) {
             value.forEach(variable -> hide(variable, "value"));
         } else {
             owner.put(member.name(), HIDDEN);

@@ -58,7 +58,11 @@ record TargetApi(TargetValidator validator) {
                 .formerlyHashed()
                 .sensitive(Target.class, "Input")
                 .sensitive(InputTransformer.class, "InputTemplate")
-                .sensitive(HttpParameters.class, "HeaderParameters", "QueryStringParameters")
+                .sensitive(
+                        HttpParameters.class,
+                        "HeaderParameters",
+                        "PathParameterValues",
+                        "QueryStringParameters")
                 .restricts(
                         "Targets.Arn",
                         "ECS clusters, log groups, topics, functions and API destinations")

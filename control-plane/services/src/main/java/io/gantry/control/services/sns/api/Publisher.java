@@ -51,7 +51,7 @@ public record Publisher(SnsSettings settings) {
     public void declare(ServiceApi service) {
         service.write(PublishRequest.class, this::publish)
                 .on(TOPIC)
-                .sensitive("Message")
+                .sensitive("Message", "Subject", "MessageAttributes")
                 .rejects("PhoneNumber", "MessageDeduplicationId")
                 .withoutEffect("MessageGroupId");
     }
