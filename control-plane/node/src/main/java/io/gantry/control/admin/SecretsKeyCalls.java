@@ -1,6 +1,7 @@
 package io.gantry.control.admin;
 
 import io.gantry.common.check.Check;
+import io.gantry.control.aws.FieldCipher;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.core.EncryptedValues.Value;
@@ -13,9 +14,11 @@ import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorRefused;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -48,17 +51,54 @@ public record SecretsKeyCalls(NodeContext node) {
 
     private JsonNode reencrypt() {
         long deadline = node.clock().nanoTime() + MAX_CALL_TIME.toNanos();
+        Map<String, String> lost = lostKeys();
+        Predicate<Value> readable = value -> !lost.containsKey(value.fingerprint());
         for (State region : state().everywhere().toList()) {
             AccountRegion owner = Check.present(region.realm(), "identity").home();
-            Iterator<Value> outdated = outdated(region).iterator();
+            Iterator<Value> outdated = outdated(region).filter(readable).iterator();
             while (outdated.hasNext() && node.clock().nanoTime() - deadline < 0) {
                 String active = Check.present(EncryptedValues.activeKey(region), "active key");
                 var batch = new EncryptedValues.Reencrypt(batch(owner, outdated, active));
                 submit(new Command.Within(owner, batch));
             }
         }
-        long remaining = state().everywhere().flatMap(SecretsKeyCalls::outdated).count();
+        long remaining = outdated().filter(readable).count();
+        if (remaining == 0) {
+            state().everywhere().forEach(region -> rejectLostValues(region, lost));
+        }
         return JsonNodeFactory.instance.objectNode().put("remaining", remaining);
+    }
+
+    /** The reasons why outdated keys are unavailable, by their fingerprints. */
+    private Map<String, String> lostKeys() {
+        var lost = new HashMap<String, String>();
+        for (String fingerprint : outdated().map(Value::fingerprint).distinct().toList()) {
+            try {
+                node.keyring().require(fingerprint);
+            } catch (KeyUnavailableException missing) {
+                if (!missing.isTemporary()) {
+                    lost.put(fingerprint, String.valueOf(missing.getMessage()));
+                }
+            }
+        }
+        return lost;
+    }
+
+    /** Users cannot delete a data key, so a lost one must not fail every later rotation. */
+    private static void rejectLostValues(State region, Map<String, String> lost) {
+        for (Value value : outdated(region).toList()) {
+            String reason = lost.get(value.fingerprint());
+            if (reason != null && !FieldCipher.isDataKey(value)) {
+                throw failure(
+                        Check.present(region.realm(), "identity").home(),
+                        value,
+                        reason + " All readable values have the new key.");
+            }
+        }
+    }
+
+    private Stream<Value> outdated() {
+        return state().everywhere().flatMap(SecretsKeyCalls::outdated);
     }
 
     private static Stream<Value> outdated(State region) {
@@ -87,10 +127,13 @@ public record SecretsKeyCalls(NodeContext node) {
             return new Value(
                     old.id(), active, node.keyring().require(active).encrypt(plaintext, binding));
         } catch (KeyUnavailableException unreadable) {
-            throw OperatorRefused.conflict(
-                    "%s in %s cannot be encrypted anew. %s"
-                            .formatted(old.id(), owner, unreadable.getMessage()));
+            throw failure(owner, old, String.valueOf(unreadable.getMessage()));
         }
+    }
+
+    private static OperatorRefused failure(AccountRegion owner, Value value, String reason) {
+        return OperatorRefused.conflict(
+                "%s in %s cannot be encrypted anew. %s".formatted(value.id(), owner, reason));
     }
 
     private State state() {

@@ -53,6 +53,10 @@ public final class FieldCipher {
         this.request = null;
     }
 
+    public static boolean isDataKey(Value value) {
+        return value.id().startsWith(OWNER);
+    }
+
     /** Whether all nodes can read encrypted fields. */
     public boolean isEnabled() {
         return state.get().level() >= LEVEL;
@@ -61,19 +65,25 @@ public final class FieldCipher {
     /** The ciphertext is valid only with the same {@code binding}. */
     public String encrypt(String plaintext, String binding) {
         String generation = generation();
-        return generation + ':' + dataKey(generation).encrypt(plaintext.getBytes(UTF_8), binding);
+        return generation
+                + ':'
+                + available(() -> dataKey(generation)).encrypt(plaintext.getBytes(UTF_8), binding);
     }
 
-    /** Reverses {@link #encrypt}. */
+    /** Reverses {@link #encrypt}. An error quotes the binding, so that users can find the row. */
     public String decrypt(String ciphertext, String binding) {
         String[] parts = ciphertext.split(":", 2);
-        return new String(available(() -> dataKey(parts[0]).decrypt(parts[1], binding)), UTF_8);
+        try {
+            return new String(dataKey(parts[0]).decrypt(parts[1], binding), UTF_8);
+        } catch (KeyUnavailableException missing) {
+            throw AwsErrors.unavailable(binding + " cannot be decrypted. " + missing.getMessage());
+        }
     }
 
     /** A keyed hash, with which apply can compare fields. It changes with each rotation. */
     public String digest(String plaintext) {
-        return HexFormat.of()
-                .formatHex(Hash.hmac(dataKey(generation()).encoded().getBytes(UTF_8), plaintext));
+        EncryptionKey key = available(() -> dataKey(generation()));
+        return HexFormat.of().formatHex(Hash.hmac(key.encoded().getBytes(UTF_8), plaintext));
     }
 
     private String generation() {
@@ -107,7 +117,7 @@ public final class FieldCipher {
     }
 
     private EncryptionKey dataKey(String generation) {
-        return available(() -> dataKeys.computeIfAbsent(generation, this::read));
+        return dataKeys.computeIfAbsent(generation, this::read);
     }
 
     private EncryptionKey read(String generation) {

@@ -32,6 +32,7 @@ import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 import software.amazon.awssdk.services.sns.SnsClient;
+import software.amazon.awssdk.services.ssm.SsmClient;
 import tools.jackson.databind.json.JsonMapper;
 
 /** URLs, inputs and messages reach their receivers, but neither the log nor a snapshot. */
@@ -112,6 +113,14 @@ final class EncryptedDeliveriesTest extends EventsFixture {
         posts.clear();
     }
 
+    private void rotate() {
+        var calls = new SecretsKeyCalls(node.context).byName();
+        var request = JsonMapper.shared().createObjectNode();
+        calls.get("rotate-secrets-key").answer(request);
+        assertThat(calls.get("reencrypt-secrets").answer(request).path("remaining").asLong(-1))
+                .isZero();
+    }
+
     private void assertAllArrive() {
         pass(90);
         assertThat(posts).hasSize(5).extracting(Post::uri).contains(URI.create(HOOK));
@@ -157,9 +166,7 @@ final class EncryptedDeliveriesTest extends EventsFixture {
     void deliveriesWaitForTheKeyAndNeedOnlyTheLatestOne() throws IOException {
         enqueueAll();
         String subscription = subscribe();
-        var calls = new SecretsKeyCalls(node.context).byName();
-        calls.get("rotate-secrets-key").answer(JsonMapper.shared().createObjectNode());
-        calls.get("reencrypt-secrets").answer(JsonMapper.shared().createObjectNode());
+        rotate();
         var keys = node.context.keyring().merge(List.of());
         assertThat(keys).hasSize(2);
 
@@ -216,5 +223,40 @@ final class EncryptedDeliveriesTest extends EventsFixture {
         var encryption = new TargetEncryption(new FieldCipher(node.context.keyring(), state));
         var row = new RuleRow.RuleTarget(TARGET, null, null);
         assertThat(encryption.encrypt(row)).isEqualTo(row);
+    }
+
+    @Test
+    void whatALostKeyProtectedIsNamedAndCanBeReplaced() throws IOException {
+        String subscription = subscribe();
+        events.putRule(r -> r.name("r").eventPattern(json("{'source':['shop']}")));
+        events.putTargets(r -> r.rule("r").targets(TARGET));
+        use(node.restored());
+        rotate();
+
+        assertThatThrownBy(() -> sns().listSubscriptions())
+                .hasMessageContainingAll(subscription, "secrets-key");
+        assertThatThrownBy(() -> events.listTargetsByRule(r -> r.rule("r")))
+                .hasMessageStartingWith("t (" + FUNCTION);
+        sns().unsubscribe(r -> r.subscriptionArn(subscription));
+        events.removeTargets(r -> r.rule("r").ids("t"));
+        posts.clear();
+        enqueueAll();
+        assertAllArrive();
+    }
+
+    @Test
+    void aLostValueDoesNotStopTheRotationOfOthers() throws IOException {
+        node.client(SsmClient.builder())
+                .putParameter(r -> r.name("lost").type("String").value("v"));
+        use(node.restored());
+        assertThatThrownBy(this::rotate).hasMessageContainingAll("lost", "secrets-key");
+        subscribe();
+        assertThatThrownBy(this::rotate)
+                .hasMessageContaining("All readable values have the new key.");
+
+        var latest = node.context.keyring().merge(List.of()).getLast();
+        use(node.restored());
+        node.context.keyring().merge(List.of(latest));
+        assertThat(sns().listSubscriptions().subscriptions().getFirst().endpoint()).isEqualTo(HOOK);
     }
 }

@@ -17,7 +17,7 @@ public record TargetEncryption(FieldCipher cipher) {
                 : new RuleTarget(
                         withSecrets(target, NONE),
                         row.configuredBy(),
-                        cipher.encrypt(secretsOf(target), target.arn()));
+                        cipher.encrypt(secretsOf(target), binding(target)));
     }
 
     public Invocation encrypt(Invocation invocation) {
@@ -35,7 +35,7 @@ public record TargetEncryption(FieldCipher cipher) {
         Target target = row.target();
         return row.encrypted() == null
                 ? target
-                : withSecrets(target, parse(cipher.decrypt(row.encrypted(), target.arn())));
+                : withSecrets(target, parse(cipher.decrypt(row.encrypted(), binding(target))));
     }
 
     public Invocation decrypt(Invocation invocation) {
@@ -50,6 +50,10 @@ public record TargetEncryption(FieldCipher cipher) {
     /** The secret members of a target, as one line of JSON. */
     public static String secretsOf(Target target) {
         return SdkJson.of(withSecrets(NONE, target)).toString();
+    }
+
+    private static String binding(Target target) {
+        return target.id() + " (" + target.arn() + ')';
     }
 
     private static Target parse(String json) {
