@@ -89,7 +89,9 @@ class ClusterSettingsTest {
 
     @Test
     void whatNothingActsOnIsNamed() {
-        refused("configuration.executeCommandConfiguration.logging", logging("OVERRIDE"));
+        refused(
+                "configuration.executeCommandConfiguration.logging is OVERRIDE, which needs a logConfiguration.",
+                logging("OVERRIDE"));
         refused(
                 "configuration.executeCommandConfiguration.kmsKeyId",
                 ClusterConfiguration.builder()
