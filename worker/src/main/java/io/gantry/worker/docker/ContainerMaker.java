@@ -106,6 +106,8 @@ final class ContainerMaker {
         MountPlan.addEbsVolumes(container, settings.volumes().mount(task.arn()), command);
         firelens.configure(task, container, command);
         DockerStorage.label(task, command);
+        command.withLabels(
+                DockerLabels.withAssignedList(Objects.requireNonNull(command.getLabels())));
         HostConfig host = Objects.requireNonNull(command.getHostConfig());
         accounts.assign(task, host);
         if (task.onFargate()) {

@@ -43,7 +43,7 @@ final class DockerFacts {
     static Map<String, String> labels(InspectContainerResponse seen) {
         ContainerConfig config = seen.getConfig();
         Map<String, String> labels = config == null ? null : config.getLabels();
-        return labels == null ? Map.of() : labels;
+        return labels == null ? Map.of() : DockerLabels.withoutInherited(labels);
     }
 
     static RuntimeFacts facts(InspectContainerResponse seen) {

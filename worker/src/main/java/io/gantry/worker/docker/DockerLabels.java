@@ -2,6 +2,7 @@ package io.gantry.worker.docker;
 
 import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.core.ContainerKey;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -24,6 +25,9 @@ final class DockerLabels {
     static final String FAMILY = "com.amazonaws.ecs.task-definition-family";
     static final String VERSION = "com.amazonaws.ecs.task-definition-version";
     static final String CLUSTER = "com.amazonaws.ecs.cluster";
+
+    /** Lists the labels with {@link #PREFIX} that a container did not inherit from its image. */
+    private static final String ASSIGNED = "io.gantry.assigned-labels";
 
     /** Begins the names of containers that no task definition knows of. */
     private static final String INTERNAL = "~internal~";
@@ -49,5 +53,28 @@ final class DockerLabels {
         return taskArn == null || name == null || name.startsWith(INTERNAL)
                 ? null
                 : new ContainerKey(taskArn, name);
+    }
+
+    /** The labels of a new container, with the list that {@link #withoutInherited} reads. */
+    static Map<String, String> withAssignedList(Map<String, String> labels) {
+        Map<String, String> all = new TreeMap<>(labels);
+        all.put(
+                ASSIGNED,
+                String.join(
+                        ",",
+                        all.keySet().stream().filter(name -> name.startsWith(PREFIX)).toList()));
+        return all;
+    }
+
+    /** Removes the image's labels with {@link #PREFIX}. Containers of release 0.2.0 keep all. */
+    static Map<String, String> withoutInherited(Map<String, String> labels) {
+        String list = labels.get(ASSIGNED);
+        if (list == null) {
+            return labels;
+        }
+        List<String> assigned = List.of(list.split(",", -1));
+        Map<String, String> kept = new TreeMap<>(labels);
+        kept.keySet().removeIf(name -> name.startsWith(PREFIX) && !assigned.contains(name));
+        return kept;
     }
 }

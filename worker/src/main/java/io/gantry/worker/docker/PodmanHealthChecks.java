@@ -37,8 +37,8 @@ final class PodmanHealthChecks implements AutoCloseable {
      */
     void schedule(InspectContainerResponse container, Runnable checked) {
         HealthCheck check = container.getConfig().getHealthcheck();
-        Map<String, String> labels = container.getConfig().getLabels();
-        if (check == null || labels == null || !labels.containsKey(DockerLabels.REPORTS_HEALTH)) {
+        if (check == null
+                || !DockerFacts.labels(container).containsKey(DockerLabels.REPORTS_HEALTH)) {
             return;
         }
         Thread thread =

@@ -184,8 +184,7 @@ final class RunningContainers {
 
     private void felt(ContainerKey key, InspectContainerResponse seen) {
         var state = seen.getState().getHealth();
-        Map<String, String> labels = seen.getConfig().getLabels();
-        if (state == null || labels == null || !labels.containsKey(DockerLabels.REPORTS_HEALTH)) {
+        if (state == null || !DockerFacts.labels(seen).containsKey(DockerLabels.REPORTS_HEALTH)) {
             return;
         }
         Health health =

@@ -4,7 +4,6 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.DockerException;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.worker.runtime.NamedFailureException;
-import java.util.Map;
 
 /** Hides the engine's errors about secret log options, because they quote the options' values. */
 final class SecretLogOptions {
@@ -32,9 +31,7 @@ final class SecretLogOptions {
         if (!String.valueOf(failure.getMessage()).contains("logging driver")) {
             return failure;
         }
-        Map<String, String> labels =
-                client.inspectContainerCmd(runtimeId).exec().getConfig().getLabels();
-        return labels != null && labels.containsKey(LABEL)
+        return DockerFacts.labels(client.inspectContainerCmd(runtimeId).exec()).containsKey(LABEL)
                 ? new NamedFailureException(
                         "CannotStartContainerError",
                         "failed to initialize logging driver; " + HIDDEN)

@@ -19,6 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Who a container is and what it may do. */
 @Tag("docker")
@@ -152,6 +153,24 @@ final class SecurityTest {
                 .containsEntry("com.amazonaws.ecs.task-definition-family", "web")
                 .containsEntry("com.amazonaws.ecs.task-definition-version", "1")
                 .containsEntry("com.amazonaws.ecs.cluster", "demo");
+    }
+
+    @Test
+    void anImageCannotClaimPortsOfTheHostByALabel(@TempDir Path context) throws Exception {
+        Files.writeString(
+                context.resolve("Dockerfile"),
+                "FROM " + Engine.IMAGE + "\nLABEL io.gantry.host-ports=22/tcp team=a\n");
+        String image = engine.client().buildImageCmd(context.toFile()).start().awaitImageId();
+        AcsContainer container = AcsContainer.of("web", image).command(List.of("true")).build();
+        try {
+            var facts = engine.start(container);
+            engine.exited(container);
+
+            assertThat(facts.bindings()).isEmpty();
+            assertThat(facts.details().labels()).containsEntry("team", "a");
+        } finally {
+            engine.client().removeImageCmd(image).withForce(true).exec();
+        }
     }
 
     @Test
