@@ -72,6 +72,20 @@ class GroupStackTest {
     }
 
     @Test
+    void aGroupThatPreventsForcedDeletionIsDeletedWithItsStack() {
+        stack.deploy(
+                TEMPLATE.formatted("t3.small", ", DeletionProtection: prevent-force-deletion"));
+        deleteAll();
+    }
+
+    @Test
+    void deletionProtectionEndsWhenThePropertyIsRemoved() {
+        stack.deploy(TEMPLATE.formatted("t3.small", ", DeletionProtection: prevent-all-deletion"));
+        stack.deploy(TEMPLATE.formatted("t3.small", ""));
+        deleteAll();
+    }
+
+    @Test
     void rollingUpdateKeepsInstancesInService() {
         stack.deploy(ROLLING.formatted("t3.small", ""));
         var inService = new ArrayList<Integer>();

@@ -13,6 +13,7 @@ import software.amazon.awssdk.services.autoscaling.model.CreateAutoScalingGroupR
 import software.amazon.awssdk.services.autoscaling.model.CreateOrUpdateTagsRequest;
 import software.amazon.awssdk.services.autoscaling.model.DeleteAutoScalingGroupRequest;
 import software.amazon.awssdk.services.autoscaling.model.DeleteTagsRequest;
+import software.amazon.awssdk.services.autoscaling.model.DeletionProtection;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsResponse;
 import software.amazon.awssdk.services.autoscaling.model.DescribeScalingActivitiesRequest;
@@ -42,6 +43,8 @@ public final class AutoScalingTypes {
                     300,
                     "DefaultInstanceWarmup",
                     -1,
+                    "DeletionProtection",
+                    "none",
                     "HealthCheckGracePeriod",
                     0,
                     "HealthCheckType",
@@ -75,17 +78,38 @@ public final class AutoScalingTypes {
                                 })
                         .configure(AutoScalingTypes::configure)
                         .stable(AutoScalingTypes::isStable)
-                        .delete(
-                                context -> {
-                                    if (!groups(context).isEmpty()) {
-                                        context.call(
-                                                DeleteAutoScalingGroupRequest.builder()
-                                                        .autoScalingGroupName(context.id())
-                                                        .forceDelete(true));
-                                    }
-                                })
-                        .deleted(context -> groups(context).isEmpty())
+                        .delete(AutoScalingTypes::delete)
+                        .deleted(AutoScalingTypes::isDeleted)
                         .build());
+    }
+
+    /** A group that rejects a forced deletion is scaled to zero, and deleted once it is empty. */
+    private static void delete(ResourceContext context) {
+        for (AutoScalingGroup group : groups(context)) {
+            context.call(
+                    group.deletionProtection() == DeletionProtection.PREVENT_FORCE_DELETION
+                            ? UpdateAutoScalingGroupRequest.builder()
+                                    .autoScalingGroupName(context.id())
+                                    .minSize(0)
+                                    .maxSize(0)
+                                    .desiredCapacity(0)
+                            : DeleteAutoScalingGroupRequest.builder()
+                                    .autoScalingGroupName(context.id())
+                                    .forceDelete(true));
+        }
+    }
+
+    private static boolean isDeleted(ResourceContext context) {
+        List<AutoScalingGroup> groups = groups(context);
+        // Only a group that is being deleted has a status.
+        if (groups.stream()
+                .anyMatch(group -> group.status() == null && group.instances().isEmpty())) {
+            context.callIgnoring(
+                    DeleteAutoScalingGroupRequest.builder().autoScalingGroupName(context.id()),
+                    "ScalingActivityInProgress",
+                    "ResourceInUse");
+        }
+        return groups.isEmpty();
     }
 
     private static Properties normalize(Properties given) {
