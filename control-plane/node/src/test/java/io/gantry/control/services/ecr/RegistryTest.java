@@ -208,6 +208,18 @@ final class RegistryTest {
     }
 
     @Test
+    void aLoginOfAnotherRegistryIsNotReportedAsExpired() {
+        String login =
+                Base64.getEncoder().encodeToString("u:wrong".getBytes(StandardCharsets.UTF_8));
+        HttpReply reply = new RegistryClient(node, login).get("/v2/");
+
+        assertError(reply, 401, "UNAUTHORIZED");
+        assertThat(new String(reply.body(), StandardCharsets.UTF_8))
+                .contains("ecr:GetAuthorizationToken", "repositoryCredentials")
+                .doesNotContain("expired");
+    }
+
+    @Test
     void anotherAccountHasItsOwnRegistryAndNeedsARepositoryPolicyForOurs() {
         client.push("team/app", "ours", "1");
         EcrClient theirs = node.client(EcrClient.builder(), "eu-west-1", OTHER);

@@ -106,13 +106,17 @@ public record RegistryEndpoint(
             login = "";
         }
         String user = RegistryTokens.USER + ':';
+        if (!login.startsWith(user)) {
+            throw new RegistryError(
+                    401,
+                    "UNAUTHORIZED",
+                    "Log in as AWS, with a password from ecr:GetAuthorizationToken. A task does so with its execution role, unless it has repositoryCredentials");
+        }
         Identity identity =
-                login.startsWith(user)
-                        ? RegistryTokens.verify(
-                                currentState(),
-                                login.substring(user.length()).strip(),
-                                access.node().clock().nowMillis())
-                        : null;
+                RegistryTokens.verify(
+                        currentState(),
+                        login.substring(user.length()).strip(),
+                        access.node().clock().nowMillis());
         // A password ends with the long-term key that asked for it.
         if (identity == null
                 || (identity.owner() != null && keys.find(identity.accessKey(), null) == null)) {
