@@ -5,6 +5,7 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.auth.Delegation;
 import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.services.ecs.api.service.Services;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ExpressIngress;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -14,7 +15,6 @@ import io.gantry.control.services.elb.core.BalancerAddresses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.AdvancedConfiguration;
@@ -29,7 +29,6 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceRequest;
 public final class ServiceDelegations {
     private static final String ECS = "ecs.amazonaws.com";
     private static final Map<String, String> MANAGED = Map.of("AmazonECSManaged", "true");
-    private static final Set<String> SCALING_MEMBERS = Set.of("cluster", "service", "desiredCount");
 
     private ServiceDelegations() {}
 
@@ -59,12 +58,7 @@ public final class ServiceDelegations {
      * An update that does more than scale may deploy, with the members that it leaves unchanged.
      */
     public static List<Delegation> ofUpdate(Scope scope, UpdateServiceRequest request) {
-        if (request.sdkFields().stream()
-                .allMatch(
-                        field ->
-                                SCALING_MEMBERS.contains(field.memberName())
-                                        || RequestMembers.isEmpty(
-                                                field.getValueOrDefault(request)))) {
+        if (Services.onlyScales(request)) {
             return List.of();
         }
         String arn = arnIn(scope, request);

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.codedeploy.CodeDeployClient;
 import software.amazon.awssdk.services.codedeploy.model.RevisionLocation;
@@ -42,7 +43,7 @@ import software.amazon.awssdk.services.ssm.SsmClient;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A task without an execution role has at most the rights of whoever started it. */
+/** A task without an execution role has at most the rights of its launcher. */
 @SuppressWarnings("unchecked") // The SDK takes varargs of consumers.
 class ExecutionRightsTest extends AgentFixture {
     private static final String IMAGE = ACCOUNT + ".dkr.ecr.us-east-1.amazonaws.com/app:1";
@@ -54,6 +55,7 @@ class ExecutionRightsTest extends AgentFixture {
                     "ann",
                     allow("ecs:*", "*"),
                     allow("iam:PassRole", "*"),
+                    allow("cloudformation:*", "*"),
                     allow("codedeploy:*", "*"),
                     allow("events:*", "*"),
                     allow("scheduler:*", "*"));
@@ -125,6 +127,7 @@ class ExecutionRightsTest extends AgentFixture {
                 "start",
                 "override",
                 "retries",
+                "stack",
                 "service",
                 "taskSet",
                 "daemon",
@@ -144,11 +147,8 @@ class ExecutionRightsTest extends AgentFixture {
                             r ->
                                     r.taskDefinition("app")
                                             .overrides(o -> o.executionRoleArn("missing")));
-            case "retries" ->
-                    ecs.runTask(
-                            r ->
-                                    r.taskDefinition("app")
-                                            .tags(t -> t.key("gantry:retries").value("1")));
+            case "retries" -> retry(ecs);
+            case "stack" -> createStack();
             case "service" ->
                     ecs.createService(
                             r -> r.serviceName("web").taskDefinition("app").desiredCount(1));
@@ -187,6 +187,41 @@ class ExecutionRightsTest extends AgentFixture {
 
     private static String role(String name) {
         return "arn:aws:iam::123456789012:role/" + name;
+    }
+
+    private void reportFailure(String task) {
+        var sent =
+                CompletableFuture.runAsync(
+                        () ->
+                                root.submitTaskStateChange(
+                                        r ->
+                                                r.task(task)
+                                                        .status("STOPPED")
+                                                        .containers(
+                                                                c ->
+                                                                        c.containerName("main")
+                                                                                .status("STOPPED")
+                                                                                .exitCode(1))),
+                        Thread::startVirtualThread);
+        while (!sent.isDone()) {
+            node.time.advance(Duration.ZERO);
+        }
+        sent.join();
+    }
+
+    private void retry(EcsClient ecs) {
+        ecs.runTask(r -> r.taskDefinition("app").tags(t -> t.key("gantry:retries").value("1")));
+        String first = latest().arn();
+        reportFailure(first);
+        node.time.advance(Duration.ofSeconds(12));
+        assertThat(latest().arn()).isNotEqualTo(first);
+    }
+
+    private void createStack() {
+        String template =
+                "Resources: {Web: {Type: 'AWS::ECS::Service', Properties: {TaskDefinition: app, DesiredCount: 1}}}";
+        node.client(CloudFormationClient.builder(), REGION, ann)
+                .createStack(r -> r.stackName("web").templateBody(template));
     }
 
     private void createDaemon(EcsClient ecs) {
@@ -259,6 +294,22 @@ class ExecutionRightsTest extends AgentFixture {
                                                                         e ->
                                                                                 e.taskDefinitionArn(
                                                                                         definition))));
+    }
+
+    @Test
+    void scalingAServiceNeitherAddsNorRemovesRights() {
+        ecs(ann).createService(r -> r.serviceName("web").taskDefinition("app").desiredCount(1));
+        root.updateService(r -> r.service("web").desiredCount(2));
+        AwsCredentials execution = keys(latest().executionRoleCredentials());
+        assertNeeds("ssm:GetParameters", List.of(execution), this::readParameter);
+
+        EcsClient bob = ecs(iam.user("bob", allow("ecs:UpdateService", "*")));
+        bob.updateService(r -> r.service("web").desiredCount(3));
+        readParameter(execution);
+
+        bob.updateService(r -> r.service("web").taskDefinition("app"));
+        assertThatThrownBy(() -> readParameter(execution))
+                .hasMessageContaining("user/bob is not authorized");
     }
 
     @Test
@@ -379,15 +430,7 @@ class ExecutionRightsTest extends AgentFixture {
     @Test
     void aStoppedTaskIsStillLimited() {
         List<AwsCredentials> keys = run();
-        String task = latest().arn();
-        var sent =
-                CompletableFuture.runAsync(
-                        () -> root.submitTaskStateChange(r -> r.task(task).status("STOPPED")),
-                        Thread::startVirtualThread);
-        while (!sent.isDone()) {
-            node.time.advance(Duration.ZERO);
-        }
-        sent.join();
+        reportFailure(latest().arn());
 
         keys.forEach(
                 key ->

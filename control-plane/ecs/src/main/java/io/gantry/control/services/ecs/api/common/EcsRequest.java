@@ -91,8 +91,17 @@ public final class EcsRequest {
 
     /** See {@link LogAccess#commit}. */
     public Reply commit(Command command) {
+        return submit(command, idempotent(command));
+    }
+
+    /** As {@link #commit}, but the caller does not become the service's launcher. */
+    public Reply commitKeepingLauncher(Command command) {
+        return withinQuotas(log.commitUnconditionally(idempotent(command)));
+    }
+
+    private Command idempotent(Command command) {
         Token call = log.call();
-        return submit(command, call == null ? command : new Command.Idempotent(call, command));
+        return call == null ? command : new Command.Idempotent(call, command);
     }
 
     private Reply submit(Command command, Command submitted) {

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.api.service;
 
 import io.gantry.control.aws.JsonForm;
 import io.gantry.control.aws.Pages;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.kernel.state.Reply.Refused;
@@ -35,6 +36,7 @@ import io.gantry.control.services.iam.core.IamState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
@@ -54,6 +56,7 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceResponse;
 
 /** The operations on services. */
 public final class Services {
+    private static final Set<String> SCALING_MEMBERS = Set.of("cluster", "service", "desiredCount");
     private static final int PAGE = 10;
     private static final int LARGEST_PAGE = 100;
     private static final int MOST_DESCRIBED = 10;
@@ -160,7 +163,10 @@ public final class Services {
         ClusterState state = quorum.fresh();
         for (int tries = 0; tries < MOST_TRIES; tries++) {
             ServiceCommand.UpdateService update = update(state, request);
-            Reply reply = quorum.commit(update);
+            Reply reply =
+                    onlyScales(request) && !namesExecutionRole(state, update.service())
+                            ? quorum.commitKeepingLauncher(update)
+                            : quorum.commit(update);
             if (!(reply instanceof Refused refused && refused.cause() == Cause.STALE)) {
                 ApiErrors.check(reply);
                 return UpdateServiceResponse.builder()
@@ -170,6 +176,26 @@ public final class Services {
             state = quorum.state();
         }
         throw ApiErrors.unavailable("The service keeps changing. Please try again.");
+    }
+
+    /** Whether a request sets nothing but the desired count. */
+    public static boolean onlyScales(UpdateServiceRequest request) {
+        return request.sdkFields().stream()
+                .allMatch(
+                        field ->
+                                SCALING_MEMBERS.contains(field.memberName())
+                                        || RequestMembers.isEmpty(
+                                                field.getValueOrDefault(request)));
+    }
+
+    private static boolean namesExecutionRole(ClusterState state, ServiceKey key) {
+        return active(state, key).deployments().stream()
+                .map(each -> state.taskDefinitions().get(each.taskDefinition()))
+                .anyMatch(
+                        row ->
+                                row != null
+                                        && Roles.given(row.definition().executionRoleArn())
+                                                != null);
     }
 
     private ServiceCommand.UpdateService update(ClusterState state, UpdateServiceRequest request) {
