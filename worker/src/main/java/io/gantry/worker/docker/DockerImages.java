@@ -130,7 +130,8 @@ final class DockerImages {
         ImageName name = ImageName.of(image);
         RegistryLogin configured = settings.auth().of(name);
         RegistryLogin login = configured == null ? storedLogins.of(name) : configured;
-        // It has the rights of whoever pushed from this machine, under any address of the nodes.
+        // It has the rights of the user who logged in on this machine, under any address of the
+        // nodes.
         return login != null && EcrImage.isGantryPassword(login.password()) ? null : login;
     }
 

@@ -178,7 +178,7 @@ final class ImageAccessTest {
 
     @ParameterizedTest
     @EnumSource(names = {"DEFAULT", "PREFER_CACHED"})
-    void aCopyFromTheInstallationNeedsANodesConsentWhoeverPulledIt(PullBehavior chosen)
+    void aCopyFromTheInstallationAlwaysNeedsANodesAuthorization(PullBehavior chosen)
             throws Exception {
         behavior = chosen;
         String image = NODE + "/app:1";
