@@ -381,4 +381,18 @@ final class LookupsTest {
         assertThatThrownBy(() -> lookups().complete(task, container))
                 .hasMessageContaining("worker of another account");
     }
+
+    @Test
+    void aFirelensConfigurationIsReadOnlyAsTheExecutionRole() throws Exception {
+        String arn = "arn:aws:s3:::bucket/extra.conf";
+        AcsTask task = task(web().build(), WITHOUT_KEYS);
+        aws().on("/bucket/extra.conf", 200, "[OUTPUT]");
+        assertThat(lookups().firelensConfig(task, arn)).isEqualTo("[OUTPUT]");
+        assertThatThrownBy(() -> lookups().firelensConfig(task(web().build(), null), arn))
+                .hasMessageContaining("unable to find execution role credentials");
+
+        aws().on("/bucket/extra.conf", 403, "<Error><Code>AccessDenied</Code></Error>");
+        assertThatThrownBy(() -> lookups().firelensConfig(task, arn))
+                .hasMessageContainingAll("FireLens configuration", "AccessDenied");
+    }
 }

@@ -1,15 +1,19 @@
 package io.gantry.control.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
 import io.gantry.control.TestUsers;
+import io.gantry.control.services.sts.Iam;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
+import software.amazon.awssdk.services.cloudformation.model.CreateStackRequest;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
@@ -65,5 +69,28 @@ final class TemplatePermissionsTest {
                                         .stackEvents())
                 .toList()
                 .toString();
+    }
+
+    @Test
+    void aStackDoesNotAssumeARoleUnderAnotherPath() {
+        Iam.of(node, TestNode.ACCOUNT)
+                .role(
+                        "deploy",
+                        Iam.trust("Service", "cloudformation.amazonaws.com"),
+                        Iam.allow("*", "*"));
+        var user =
+                node.client(
+                        CloudFormationClient.builder(),
+                        TestNode.REGION,
+                        TestUsers.denied(node, "logs:*", "*"));
+        var request =
+                CreateStackRequest.builder()
+                        .stackName("s")
+                        .roleARN("arn:aws:iam::123456789012:role/team/deploy")
+                        .templateBody("Resources: {R: {Type: 'AWS::Logs::LogGroup'}}")
+                        .build();
+
+        assertThatThrownBy(() -> user.createStack(request))
+                .hasMessageContaining("cannot be assumed");
     }
 }

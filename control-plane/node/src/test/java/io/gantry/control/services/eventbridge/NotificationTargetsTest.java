@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
+import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 import software.amazon.awssdk.services.scheduler.SchedulerClient;
@@ -193,6 +194,21 @@ final class NotificationTargetsTest extends EventsFixture {
                                                                 .roleArn(
                                                                         "arn:aws:iam::123456789012:role/missing")));
         pass(15);
+        assertThat(posts).hasSize(deliveries);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sns:Publish, 0", "s3:GetObject, 1"})
+    void aRuleWithoutARolePublishesAsTheCallerOfPutTargets(String denied, int deliveries) {
+        Target topic = Target.builder().id("t").arn(topicFor("events")).build();
+        events.putRule(r -> r.name("r").eventPattern(json("{'source':['shop']}")));
+        node.client(
+                        EventBridgeClient.builder(),
+                        TestNode.REGION,
+                        TestUsers.denied(node, denied, "*"))
+                .putTargets(r -> r.rule("r").targets(topic));
+        putOrder();
+        pass(5);
         assertThat(posts).hasSize(deliveries);
     }
 }

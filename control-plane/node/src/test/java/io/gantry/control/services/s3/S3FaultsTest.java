@@ -8,6 +8,7 @@ import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.MemoryHttpClient;
 import io.gantry.control.FaultyStore;
 import io.gantry.control.TestNode;
+import io.gantry.control.TestUsers;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.blob.ContentSweeper;
 import io.gantry.control.aws.core.Content;
@@ -220,6 +221,16 @@ final class S3FaultsTest {
                                         "{'Statement':{'Effect':'Allow','Principal':{'AWS':'222222222222'},'Action':['s3:GetObject','s3:PutObject'%s],'Resource':'arn:aws:s3:::data/*'}}"
                                                 .formatted(actions)
                                                 .replace('\'', '"')));
+    }
+
+    @Test
+    void copyingNeedsThePermissionToReadTheSource() {
+        S3Client user =
+                node.client(
+                        S3Client.builder(),
+                        TestNode.REGION,
+                        TestUsers.denied(node, "s3:GetObject", "arn:aws:s3:::data/k"));
+        fails("AccessDenied", "s3:GetObject", () -> copy(user));
     }
 
     @Test

@@ -151,4 +151,18 @@ class TaskPrincipalsTest extends AgentFixture {
         root.updateService(r -> r.service("web").desiredCount(1));
         read(task, "any");
     }
+
+    @Test
+    void aRoleThatIsCreatedLaterUnderAnotherPathGivesATaskNoRights() {
+        String passed = "arn:aws:iam::123456789012:role/team/app";
+        define(passed, passed);
+        AcsTask task =
+                run(ecs(iam.user("ann", allow("ecs:*", "*"), allow("iam:PassRole", passed))));
+        iam.role("app", TASKS, allow("*", "*"));
+
+        assertThatThrownBy(ecs(keys(task.roleCredentials()))::listClusters)
+                .hasMessageContaining("not authorized");
+        assertThatThrownBy(() -> read(task, "any"))
+                .hasMessageContaining("user/ann is not authorized");
+    }
 }
