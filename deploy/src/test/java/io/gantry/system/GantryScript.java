@@ -29,8 +29,12 @@ public record GantryScript(
 
     /** With the program as users get it, which starts faster than what was just built. */
     public static GantryScript packed(Path directory, Path home) {
+        return packed(directory, home, Map.of());
+    }
+
+    static GantryScript packed(Path directory, Path home, Map<String, String> settings) {
         Path program = PackedProgram.directory();
-        return new GantryScript(directory, home, program, program.resolve("runtime"));
+        return new GantryScript(directory, home, program, program.resolve("runtime"), settings);
     }
 
     /**

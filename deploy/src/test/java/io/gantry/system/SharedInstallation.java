@@ -48,13 +48,7 @@ final class SharedInstallation {
                         Files.createDirectories(Path.of("target").toAbsolutePath()), "shared");
         settings.put("GANTRY_PROMETHEUS_URL", "http://" + prometheusAddress());
         updateIamSetting();
-        gantry =
-                new GantryScript(
-                        directory,
-                        directory.resolve("home"),
-                        Path.of(System.getProperty("gantry.distribution")),
-                        Path.of(System.getProperty("java.home")),
-                        settings);
+        gantry = GantryScript.packed(directory, directory.resolve("home"), settings);
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
         Result up = gantry.run("quickstart", "--port", String.valueOf(port));
         assertThat(up.code()).as(up.output()).isZero();
