@@ -70,13 +70,18 @@ public final class FieldCipher {
                 + available(() -> dataKey(generation)).encrypt(plaintext.getBytes(UTF_8), binding);
     }
 
-    /** Reverses {@link #encrypt}. An error quotes the binding, so that users can find the row. */
+    /** Reverses {@link #encrypt}, for a field whose binding names its row. */
     public String decrypt(String ciphertext, String binding) {
+        return decrypt(ciphertext, binding, binding);
+    }
+
+    /** Reverses {@link #encrypt}. An error has the name, so that users can find the row. */
+    public String decrypt(String ciphertext, String binding, String name) {
         String[] parts = ciphertext.split(":", 2);
         try {
             return new String(dataKey(parts[0]).decrypt(parts[1], binding), UTF_8);
         } catch (KeyUnavailableException missing) {
-            throw AwsErrors.unavailable(binding + " cannot be decrypted. " + missing.getMessage());
+            throw AwsErrors.unavailable(name + " cannot be decrypted. " + missing.getMessage());
         }
     }
 

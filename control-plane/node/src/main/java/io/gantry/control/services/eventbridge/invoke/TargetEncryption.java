@@ -17,7 +17,7 @@ public record TargetEncryption(FieldCipher cipher) {
                 : new RuleTarget(
                         withSecrets(target, NONE),
                         row.configuredBy(),
-                        cipher.encrypt(secretsOf(target), binding(target)));
+                        cipher.encrypt(secretsOf(target), target.arn()));
     }
 
     public Invocation encrypt(Invocation invocation) {
@@ -35,7 +35,8 @@ public record TargetEncryption(FieldCipher cipher) {
         Target target = row.target();
         return row.encrypted() == null
                 ? target
-                : withSecrets(target, parse(cipher.decrypt(row.encrypted(), binding(target))));
+                : withSecrets(
+                        target, parse(cipher.decrypt(row.encrypted(), target.arn(), name(target))));
     }
 
     public Invocation decrypt(Invocation invocation) {
@@ -52,7 +53,7 @@ public record TargetEncryption(FieldCipher cipher) {
         return SdkJson.of(withSecrets(NONE, target)).toString();
     }
 
-    private static String binding(Target target) {
+    private static String name(Target target) {
         return target.id() + " (" + target.arn() + ')';
     }
 
