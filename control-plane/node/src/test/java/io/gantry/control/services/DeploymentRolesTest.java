@@ -20,6 +20,7 @@ import software.amazon.awssdk.services.codedeploy.model.TargetGroupPairInfo;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceRequest;
 import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
+import software.amazon.awssdk.services.ecs.model.InvalidParameterException;
 import software.amazon.awssdk.services.ecs.model.LoadBalancer;
 import software.amazon.awssdk.services.iam.IamClient;
 
@@ -163,6 +164,16 @@ final class DeploymentRolesTest {
                                                                                 .roleArn(ROLE)
                                                                                 .lifecycleStagesWithStrings(
                                                                                         "POST_SCALE_UP"))));
+    }
+
+    @Test
+    void aRoleWithoutItsPolicyGivesTheErrorThatTerraformRetries() {
+        ecs.createService(service().build());
+        createRole("ecs", "ReadOnlyAccess");
+        assertThatThrownBy(() -> deployWithHook(ecs, FUNCTION))
+                .isInstanceOf(InvalidParameterException.class)
+                .hasMessageContaining(
+                        "verify that the ECS service role being passed has the proper permissions");
     }
 
     @Test

@@ -168,9 +168,12 @@ public final class Authorizer {
     /**
      * Authorizes the work that a request gives to services, also if the caller is an account.
      *
-     * @throws WireException if it is denied
+     * @param error makes the error from a denial's message; null for the protocol's access error
      */
-    public void requireDelegated(Caller caller, Function<Scope, List<Delegation>> delegations) {
+    public void requireDelegated(
+            Caller caller,
+            Function<Scope, List<Delegation>> delegations,
+            @Nullable Function<String, RuntimeException> error) {
         if (!isRoot(caller.identity()) || replica.state().realm() == null) {
             // The work derives from stored resources, so a stale state could omit some.
             var _ = initializedState();
@@ -183,7 +186,8 @@ public final class Authorizer {
                                                 Stream.ofNullable(
                                                         evaluateDelegated(root, caller, work)))
                                 .findFirst()
-                                .orElse(null));
+                                .orElse(null),
+                denial -> error == null ? denied(denial) : error.apply(denial.message()));
     }
 
     /**
@@ -260,10 +264,15 @@ public final class Authorizer {
     }
 
     private void enforce(Function<State, @Nullable Denial> decision) {
+        enforce(decision, Authorizer::denied);
+    }
+
+    private void enforce(
+            Function<State, @Nullable Denial> decision, Function<Denial, RuntimeException> error) {
         Denial denial =
                 decision.apply(replica.state()) == null ? null : decision.apply(currentState());
         if (denial != null) {
-            throw denied(denial);
+            throw error.apply(denial);
         }
     }
 

@@ -46,6 +46,7 @@ public final class Operation<Q extends SdkPojo> {
     private final MemberRules members = new MemberRules();
     private final List<Consumer<Q>> validators = new ArrayList<>();
     private @Nullable BiFunction<Scope, Q, List<Delegation>> delegations;
+    private @Nullable Function<String, RuntimeException> delegationError;
     private String action;
     private Level level;
     private @Nullable String clientToken;
@@ -159,6 +160,13 @@ public final class Operation<Q extends SdkPojo> {
     public Operation<Q> delegates(BiFunction<Scope, Q, List<Delegation>> work) {
         delegations = work;
         return this;
+    }
+
+    /** The same, with the service's own error for the message of a denial. */
+    public Operation<Q> delegates(
+            BiFunction<Scope, Q, List<Delegation>> work, Function<String, RuntimeException> error) {
+        delegationError = error;
+        return delegates(work);
     }
 
     /** For an irregular operation: a function derives the permissions for its own action. */
@@ -295,7 +303,9 @@ public final class Operation<Q extends SdkPojo> {
         var work = delegations;
         if (work != null) {
             authorizer.requireDelegated(
-                    caller, scope -> work.apply(scope.withAction(action), type.cast(request)));
+                    caller,
+                    scope -> work.apply(scope.withAction(action), type.cast(request)),
+                    delegationError);
         }
     }
 

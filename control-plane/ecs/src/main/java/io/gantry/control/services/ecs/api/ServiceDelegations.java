@@ -5,6 +5,7 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.auth.Delegation;
 import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.service.Services;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ExpressIngress;
@@ -47,6 +48,15 @@ public final class ServiceDelegations {
         return action.with(
                 "ecs:task-definition",
                 EcsResource.TASK_DEFINITION.permission(scope, "", definition).resource());
+    }
+
+    /**
+     * Terraform retries on this code and wording, as it attaches a role's policies concurrently.
+     */
+    static RuntimeException denied(String reason) {
+        return ApiErrors.invalid(
+                "Please verify that the ECS service role being passed has the proper permissions. "
+                        + reason);
     }
 
     static List<Delegation> ofCreate(Scope scope, CreateServiceRequest request) {

@@ -64,12 +64,15 @@ final class ServiceOperations {
                         ActionClass.SERVICE_READ,
                         ActionClass.SERVICE_MODIFY);
         var create = services.write(CreateServiceRequest.class, Services::create, SERVICE::created);
-        TaskOperations.launchType(service(create.delegates(ServiceDelegations::ofCreate)))
+        TaskOperations.launchType(
+                        service(
+                                create.delegates(
+                                        ServiceDelegations::ofCreate, ServiceDelegations::denied)))
                 .unvalidated()
                 .withoutEffectBecause("ECS registers the targets itself", "role");
         service(
                 services.write(UpdateServiceRequest.class, Services::update, SERVICE::named)
-                        .delegates(ServiceDelegations::ofUpdate));
+                        .delegates(ServiceDelegations::ofUpdate, ServiceDelegations::denied));
         services.write(DeleteServiceRequest.class, Services::delete, SERVICE::named);
         services.read(DescribeServicesRequest.class, Services::describe, SERVICE::named)
                 .unvalidated();
