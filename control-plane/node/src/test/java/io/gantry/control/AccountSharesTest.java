@@ -218,6 +218,15 @@ class AccountSharesTest {
         node.time.advance(Duration.ofSeconds(21));
 
         assertThat(node.log.state().get(MetricSegments.SEGMENTS).size()).isGreaterThan(1);
+        assertThat(
+                        node.log
+                                .state()
+                                .get(MetricSegments.SEGMENTS)
+                                .values()
+                                .mapToInt(each -> each.length() - each.indexPosition())
+                                .sum())
+                .as("the indexes count in full towards the limit of a merge")
+                .isGreaterThan(500_000);
         var restarted = new TestNode(node.log.state(), node.context.storage());
         assertThat(
                         restarted

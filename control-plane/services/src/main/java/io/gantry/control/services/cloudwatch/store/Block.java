@@ -6,10 +6,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -35,9 +37,12 @@ final class Block {
     }
 
     byte[] encode() {
+        return encode(Deflater.DEFAULT_COMPRESSION);
+    }
+
+    byte[] encode(int level) {
         var bytes = new ByteArrayOutputStream();
-        try (var out =
-                new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(bytes)))) {
+        try (var out = new DataOutputStream(new BufferedOutputStream(new Gzip(bytes, level)))) {
             out.writeInt(entries.size());
             for (var entry : entries.entrySet()) {
                 write(entry.getKey().getBytes(StandardCharsets.UTF_8), out);
@@ -65,6 +70,13 @@ final class Block {
                         in.readNBytes(in.readInt()));
             }
             return block;
+        }
+    }
+
+    private static final class Gzip extends GZIPOutputStream {
+        Gzip(OutputStream out, int level) throws IOException {
+            super(out);
+            def.setLevel(level);
         }
     }
 }

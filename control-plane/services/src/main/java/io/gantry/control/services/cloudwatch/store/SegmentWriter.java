@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
+import java.util.zip.Deflater;
 
 /** Writes a segment: blocks, then an index block with the first key and the extent of each. */
 final class SegmentWriter {
@@ -56,7 +57,8 @@ final class SegmentWriter {
             throws IOException {
         endBlock();
         int indexPosition = bytes.size();
-        bytes.writeBytes(index.encode());
+        // Merges are limited by stored size. Uncompressed, that also limits an index on the heap.
+        bytes.writeBytes(index.encode(Deflater.NO_COMPRESSION));
         String blob = MetricSegments.BLOBS.id(node.clock().nowMillis(), node.random().nextLong());
         node.storage().blobs().put(blob, bytes.toByteArray());
         return new MetricSegment(
