@@ -190,7 +190,7 @@ final class EventBridgeContract extends ServiceContract<EventBridgeClient> {
         return CreateApiDestinationRequest.builder()
                 .name(name)
                 .connectionArn(connection.arn())
-                .invocationEndpoint("https://localhost/hook")
+                .invocationEndpoint("https://localhost/" + secret("private-path"))
                 .httpMethod("POST")
                 .build();
     }

@@ -208,6 +208,48 @@ final class EncryptedDeliveriesTest extends EventsFixture {
     }
 
     @Test
+    void theEndpointOfADestinationIsEncrypted() throws IOException {
+        enqueueAll();
+        String connection =
+                events.createConnection(
+                                r ->
+                                        r.name("c")
+                                                .authorizationType("BASIC")
+                                                .authParameters(
+                                                        a ->
+                                                                a.basicAuthParameters(
+                                                                        b ->
+                                                                                b.username("u")
+                                                                                        .password(
+                                                                                                "p"))))
+                        .connectionArn();
+        String url = HOOK + "/destination";
+        String arn =
+                events.createApiDestination(
+                                r ->
+                                        r.name("d")
+                                                .connectionArn(connection)
+                                                .httpMethod("POST")
+                                                .invocationEndpoint(url))
+                        .apiDestinationArn();
+        events.updateApiDestination(r -> r.name("d").description("changed"));
+        Target target =
+                Target.builder()
+                        .id("d")
+                        .arn(arn)
+                        .roleArn(role("events", "events:InvokeApiDestination"))
+                        .build();
+        events.putTargets(r -> r.rule("r").targets(target));
+        putEvent();
+        pass(2);
+
+        assertThat(posts).extracting(Post::uri).contains(URI.create(url));
+        assertThat(events.describeApiDestination(r -> r.name("d")).invocationEndpoint())
+                .isEqualTo(url);
+        assertNothingIsStoredInPlainText();
+    }
+
+    @Test
     void anotherAccountReadsItsOwnInputs() {
         var other = node.client(EventBridgeClient.builder(), "eu-west-1", "210987654321");
         other.putRule(r -> r.name("r").scheduleExpression("rate(1 minute)"));

@@ -6,6 +6,7 @@ import static io.gantry.control.services.eventbridge.core.EventBridgeState.CONNE
 import static io.gantry.control.services.eventbridge.core.EventBridgeState.DESTINATIONS;
 
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.FieldCipher;
 import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
@@ -15,6 +16,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.core.EventBridgeState.DestinationRow;
 import io.gantry.control.services.eventbridge.invoke.SdkJson;
+import io.gantry.control.services.eventbridge.invoke.TargetEncryption;
 import java.net.URI;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
@@ -43,10 +45,14 @@ final class DestinationApi {
         service.write(CreateApiDestinationRequest.class, DestinationApi::create)
                 .creates(DESTINATION)
                 .on(ConnectionApi.CONNECTION, "ConnectionArn")
+                .formerlyHashed()
+                .sensitive("InvocationEndpoint")
                 .restricts("HttpMethod", "`POST`");
         service.write(UpdateApiDestinationRequest.class, DestinationApi::update)
                 .on(DESTINATION)
                 .on(ConnectionApi.CONNECTION, "ConnectionArn")
+                .formerlyHashed()
+                .sensitive("InvocationEndpoint")
                 .restricts("HttpMethod", "`POST`");
         service.writeVoid(DeleteApiDestinationRequest.class, DESTINATION::delete).on(DESTINATION);
         service.read(DescribeApiDestinationRequest.class, DestinationApi::describe).on(DESTINATION);
@@ -62,11 +68,15 @@ final class DestinationApi {
                 "POST".equals(method), "HttpMethod must be POST; other methods are not supported.");
     }
 
+    private static TargetEncryption encryption(RequestContext context) {
+        return new TargetEncryption(new FieldCipher(context));
+    }
+
     private static ApiDestination withState(RequestContext context, DestinationRow row) {
         boolean connected =
                 EventBridgeState.connection(context.state(), row.destination().connectionArn())
                         != null;
-        return row.destination().toBuilder()
+        return encryption(context).decrypt(row).toBuilder()
                 .apiDestinationState(
                         connected ? ApiDestinationState.ACTIVE : ApiDestinationState.INACTIVE)
                 .build();
@@ -77,17 +87,18 @@ final class DestinationApi {
             RequestContext context, DestinationRow old, SdkPojo request) {
         ApiDestination next =
                 SdkJson.read(
-                        SdkJson.of(old.destination()).setAll(SdkJson.of(request)),
+                        SdkJson.of(encryption(context).decrypt(old)).setAll(SdkJson.of(request)),
                         ApiDestination.class);
         validateEndpoint(next.invocationEndpoint(), next.httpMethodAsString());
         if (EventBridgeState.connection(context.state(), next.connectionArn()) == null) {
             throw AwsErrors.of(CONNECTIONS.notFound(next.connectionArn()));
         }
-        return new DestinationRow(
-                next.toBuilder().lastModifiedTime(context.node().clock().now()).build(),
-                RequestMembers.valueOf(request, "Description") instanceof String text
-                        ? text
-                        : old.description());
+        return encryption(context)
+                .encrypt(
+                        next.toBuilder().lastModifiedTime(context.node().clock().now()).build(),
+                        RequestMembers.valueOf(request, "Description") instanceof String text
+                                ? text
+                                : old.description());
     }
 
     private static SdkPojo create(RequestContext context, CreateApiDestinationRequest request) {
@@ -98,7 +109,7 @@ final class DestinationApi {
                         .invocationRateLimitPerSecond(DEFAULT_RATE)
                         .creationTime(context.node().clock().now())
                         .build();
-        DestinationRow row = changed(context, new DestinationRow(defaults, null), request);
+        DestinationRow row = changed(context, new DestinationRow(defaults, null, null), request);
         var stored = context.resources(DESTINATIONS).create(Resource.of(request.name(), row));
         return ModelCopy.into(
                         CreateApiDestinationResponse.builder(), withState(context, stored.model()))

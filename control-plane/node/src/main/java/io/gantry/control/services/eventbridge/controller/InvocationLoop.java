@@ -8,6 +8,7 @@ import io.gantry.control.aws.SecretMask;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
+import io.gantry.control.services.eventbridge.core.EventBridgeState.DestinationRow;
 import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.eventbridge.core.InvocationQueue;
 import io.gantry.control.services.eventbridge.core.RuleRow;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.services.eventbridge.model.ApiDestination;
 
 /** Works off the queue of invocations of one account and region. A slow target delays no other. */
 public final class InvocationLoop implements RegionLoop.Step {
@@ -76,11 +76,10 @@ public final class InvocationLoop implements RegionLoop.Step {
     }
 
     private boolean acquireRate(RegionLoop.Scope scope, Invocation invocation) {
-        ApiDestination destination =
-                EventBridgeState.destination(scope.state(), invocation.target().arn());
-        return destination == null
-                || started.merge(destination.name(), 1, Integer::sum)
-                        <= destination.invocationRateLimitPerSecond();
+        DestinationRow row = EventBridgeState.destination(scope.state(), invocation.target().arn());
+        return row == null
+                || started.merge(row.destination().name(), 1, Integer::sum)
+                        <= row.destination().invocationRateLimitPerSecond();
     }
 
     private void start(RegionLoop.Scope scope, Invocation invocation, long now) {

@@ -19,8 +19,9 @@ import software.amazon.awssdk.services.eventbridge.model.EventBus;
 public final class EventBridgeState {
     public static final String DEFAULT_BUS = "default";
 
-    /** An API destination. */
-    public record DestinationRow(ApiDestination destination, @Nullable String description) {}
+    /** An API destination. If {@code encrypted} is set, it holds the endpoint. */
+    public record DestinationRow(
+            ApiDestination destination, @Nullable String description, @Nullable String encrypted) {}
 
     /** Buses by name. The default bus has a row only once it is changed or tagged. */
     public static final ResourceType<EventBus> BUSES =
@@ -105,12 +106,12 @@ public final class EventBridgeState {
     }
 
     /** The API destination with an ARN, whose final UUID may be absent. */
-    public static @Nullable ApiDestination destination(View view, String arn) {
+    public static @Nullable DestinationRow destination(View view, String arn) {
         Resource<DestinationRow> row = DESTINATIONS.find(view, nameIn(arn));
         return row != null
                         && (row.model().destination().apiDestinationArn() + '/')
                                 .startsWith(arn + '/')
-                ? row.model().destination()
+                ? row.model()
                 : null;
     }
 

@@ -1,16 +1,17 @@
 package io.gantry.control.services.eventbridge.invoke;
 
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.FieldCipher;
 import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.webhook.WebhookClient;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.eventbridge.core.ConnectionRow;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
+import io.gantry.control.services.eventbridge.core.EventBridgeState.DestinationRow;
 import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.eventbridge.pattern.EventJson;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import software.amazon.awssdk.services.eventbridge.model.ApiDestination;
 import software.amazon.awssdk.services.eventbridge.model.CreateConnectionAuthRequestParameters;
 import software.amazon.awssdk.services.eventbridge.model.CreateConnectionOAuthRequestParameters;
 import software.amazon.awssdk.services.eventbridge.model.HttpParameters;
@@ -21,13 +22,13 @@ final class DestinationTarget {
     private DestinationTarget() {}
 
     static CompletableFuture<?> post(RegionLoop.Scope scope, Invocation invocation) {
-        ApiDestination destination =
-                EventBridgeState.destination(scope.state(), invocation.target().arn());
+        DestinationRow row = EventBridgeState.destination(scope.state(), invocation.target().arn());
         Resource<ConnectionRow> connection =
-                destination == null
+                row == null
                         ? null
-                        : EventBridgeState.connection(scope.state(), destination.connectionArn());
-        if (destination == null || connection == null) {
+                        : EventBridgeState.connection(
+                                scope.state(), row.destination().connectionArn());
+        if (row == null || connection == null) {
             throw AwsErrors.of(
                     "ResourceNotFoundException",
                     "The API destination or its connection does not exist.");
@@ -40,7 +41,8 @@ final class DestinationTarget {
         HttpParameters http =
                 Objects.requireNonNullElse(
                         invocation.target().httpParameters(), HttpParameters.builder().build());
-        String address = destination.invocationEndpoint();
+        var cipher = new FieldCipher(scope.node().keyring(), scope.state());
+        String address = new TargetEncryption(cipher).decrypt(row).invocationEndpoint();
         for (String value : http.pathParameterValues()) {
             if (value.equals("..")) {
                 throw new IllegalArgumentException("A path parameter cannot be '..'.");

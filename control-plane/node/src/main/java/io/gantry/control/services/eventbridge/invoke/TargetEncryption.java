@@ -1,12 +1,18 @@
 package io.gantry.control.services.eventbridge.invoke;
 
 import io.gantry.control.aws.FieldCipher;
+import io.gantry.control.services.eventbridge.core.EventBridgeState.DestinationRow;
 import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.eventbridge.core.RuleRow.RuleTarget;
 import io.gantry.control.services.eventbridge.pattern.EventJson;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.eventbridge.model.ApiDestination;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 
-/** Encrypts the inputs, transformers and HTTP parameters of targets and of their invocations. */
+/**
+ * Encrypts the inputs, transformers and HTTP parameters of targets and of their invocations, and
+ * the endpoints of API destinations.
+ */
 public record TargetEncryption(FieldCipher cipher) {
     private static final Target NONE = Target.builder().build();
 
@@ -29,6 +35,26 @@ public record TargetEncryption(FieldCipher cipher) {
                 withSecrets(invocation.target(), NONE),
                 "",
                 cipher.encrypt(content, invocation.id()));
+    }
+
+    public DestinationRow encrypt(ApiDestination destination, @Nullable String description) {
+        return cipher.isEnabled()
+                ? new DestinationRow(
+                        destination.toBuilder().invocationEndpoint(null).build(),
+                        description,
+                        cipher.encrypt(
+                                destination.invocationEndpoint(), destination.apiDestinationArn()))
+                : new DestinationRow(destination, description, null);
+    }
+
+    public ApiDestination decrypt(DestinationRow row) {
+        ApiDestination stored = row.destination();
+        return row.encrypted() == null
+                ? stored
+                : stored.toBuilder()
+                        .invocationEndpoint(
+                                cipher.decrypt(row.encrypted(), stored.apiDestinationArn()))
+                        .build();
     }
 
     public Target decrypt(RuleTarget row) {
