@@ -78,7 +78,13 @@ public final class StatusEndpoints {
         try {
             raft.catchUp().join();
         } catch (CompletionException | LogUnavailable unavailable) {
-            return text(503, "not ready: there is no quorum\n");
+            RaftStats stats = raft.stats();
+            long behind = stats.commitIndex() - stats.appliedIndex();
+            return text(
+                    503,
+                    behind > 0 && !stats.leader().isEmpty()
+                            ? "not ready: catching up, " + behind + " entries behind\n"
+                            : "not ready: there is no quorum\n");
         }
         return raft.state().realm() == null
                 ? text(503, "not ready: the installation is being founded\n")
