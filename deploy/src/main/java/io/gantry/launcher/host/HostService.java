@@ -5,6 +5,7 @@ import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.LogFile;
 import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.local.ProcessId;
+import io.gantry.launcher.local.StartWait;
 import io.gantry.launcher.local.Tool;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;

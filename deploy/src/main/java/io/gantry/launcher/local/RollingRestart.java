@@ -16,7 +16,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 
 /** One process after the other, never more than one away. */
 public final class RollingRestart {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+
     private static final Duration STOPPING = Duration.ofSeconds(15);
     private static final Duration NOTICING = Duration.ofSeconds(5);
 
@@ -51,7 +51,7 @@ public final class RollingRestart {
         List<Member> others =
                 installation.controlPlane().stream().filter(each -> !each.equals(node)).toList();
         for (Member other : others) {
-            await(() -> session.pages().isReady(other), other.name() + " to be ready");
+            await(other, "to be ready", () -> session.pages().isReady(other));
         }
         long began = System.nanoTime();
         if (!others.isEmpty() && leads(session, node)) {
@@ -60,7 +60,7 @@ public final class RollingRestart {
         stop(node);
         supervisor.start(node);
         // Ready is a node that has applied whatever was acknowledged anywhere.
-        await(() -> runsAndIsReady(node), node.name() + " to catch up");
+        await(node, "to catch up", () -> runsAndIsReady(node));
         progress.done("%s restarted in %.1f s".formatted(node.name(), seconds(began)));
     }
 
@@ -106,7 +106,7 @@ public final class RollingRestart {
         // A node may take a moment to notice; whoever looks too early sees the old connection.
         Patience.await(NOTICING, () -> isConnected(worker) ? null : "gone");
         supervisor.start(worker);
-        await(() -> isConnected(worker), worker.name() + " to connect");
+        await(worker, "to connect", () -> isConnected(worker));
         progress.done("%s restarted in %.1f s".formatted(worker.name(), seconds(began)));
     }
 
@@ -115,7 +115,7 @@ public final class RollingRestart {
         installation.saveConfig(worker);
         stop(worker);
         ProcessId process = supervisor.start(worker);
-        await(() -> !process.runs() || listens(worker), worker.name() + " to start");
+        await(worker, "to start", () -> !process.runs() || listens(worker));
         if (!process.runs()) {
             throw new Failure(supervisor.lastWords(worker));
         }
@@ -139,7 +139,7 @@ public final class RollingRestart {
         process.terminate();
         if (Patience.await(STOPPING, () -> process.runs() ? null : "stopped") == null) {
             process.kill();
-            await(() -> !process.runs(), member.name() + " to end");
+            await(member, "to end", () -> !process.runs());
         }
     }
 
@@ -153,11 +153,11 @@ public final class RollingRestart {
         return Duration.ofNanos(System.nanoTime() - began).toMillis() / 1e3;
     }
 
-    private static void await(BooleanSupplier condition, String what) {
-        if (Patience.await(LIMIT, () -> condition.getAsBoolean() ? "yes" : null) == null) {
+    private void await(Member member, String what, BooleanSupplier condition) {
+        if (!supervisor.awaitStart(List.of(member), condition)) {
             throw new Failure(
-                    "Waited %d s for %s, in vain; nothing more is restarted. See \"gantry logs\"."
-                            .formatted(LIMIT.toSeconds(), what));
+                    "No progress for %d s while waiting for %s %s; nothing more is restarted. See \"gantry logs\"."
+                            .formatted(StartWait.MAX_STALL.toSeconds(), member.name(), what));
         }
     }
 }

@@ -1,12 +1,11 @@
 package io.gantry.launcher.local;
 
 import io.gantry.launcher.text.Failure;
-import io.gantry.launcher.text.Patience;
 import io.gantry.launcher.text.Progress;
 import io.gantry.worker.network.HostNetwork;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.model.CreateClusterRequest;
@@ -14,7 +13,6 @@ import software.amazon.awssdk.services.ecs.model.CreateClusterResponse;
 
 /** Brings an installation up, from wherever it is. */
 public final class Startup {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final Session session;
     private final Progress progress;
@@ -86,22 +84,16 @@ public final class Startup {
         return status == null ? 0 : status.workers();
     }
 
-    private interface Condition {
-        boolean holds();
-    }
-
-    private void await(List<Member> members, String what, Condition condition) {
-        String answer =
-                Patience.await(
-                        LIMIT,
-                        () -> {
-                            failIfStopped(members);
-                            return condition.holds() ? "yes" : null;
-                        });
-        if (answer == null) {
+    private void await(List<Member> members, String what, BooleanSupplier condition) {
+        BooleanSupplier validated =
+                () -> {
+                    failIfStopped(members);
+                    return condition.getAsBoolean();
+                };
+        if (!supervisor.awaitStart(members, validated)) {
             throw new Failure(
-                    "Waited %d s for %s %s, in vain; see \"gantry logs\"."
-                            .formatted(LIMIT.toSeconds(), names(members), what));
+                    "No progress for %d s while waiting for %s %s; see \"gantry logs\"."
+                            .formatted(StartWait.MAX_STALL.toSeconds(), names(members), what));
         }
     }
 

@@ -2,16 +2,19 @@ package io.gantry.launcher.local;
 
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.launcher.text.Failure;
+import io.gantry.launcher.text.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Starts and finds the processes of an installation; their pid files outlive the launcher. */
@@ -153,5 +156,25 @@ public final class Supervisor {
             lines.addAll(LogFile.lastLines(file, 8));
         }
         return lines;
+    }
+
+    /** Waits for a condition while starting members make progress; false once they have stalled. */
+    boolean awaitStart(List<Member> members, BooleanSupplier condition) {
+        long begun = System.nanoTime();
+        var wait = StartWait.BEGUN;
+        while (!condition.getAsBoolean()) {
+            // Written data does not count: a member that is up already could write without end.
+            long resident =
+                    members.stream()
+                            .map(this::find)
+                            .mapToLong(process -> process == null ? 0 : process.residentMib())
+                            .sum();
+            wait = wait.at(Duration.ofNanos(System.nanoTime() - begun), resident);
+            if (wait.isStalled()) {
+                return false;
+            }
+            Patience.rest(wait.pauseMillis());
+        }
+        return true;
     }
 }

@@ -1,4 +1,4 @@
-package io.gantry.launcher.host;
+package io.gantry.launcher.local;
 
 import java.time.Duration;
 
@@ -9,24 +9,24 @@ import java.time.Duration;
  * @param progressAt the elapsed time of the latest progress
  * @param sizeMib the process's memory and written data at that time
  */
-record StartWait(Duration elapsed, Duration progressAt, long sizeMib) {
-    static final StartWait BEGUN = new StartWait(Duration.ZERO, Duration.ZERO, 0);
+public record StartWait(Duration elapsed, Duration progressAt, long sizeMib) {
+    public static final StartWait BEGUN = new StartWait(Duration.ZERO, Duration.ZERO, 0);
 
-    private static final Duration MAX_STALL = Duration.ofSeconds(90);
+    static final Duration MAX_STALL = Duration.ofSeconds(90);
     private static final int MIN_GROWTH_MIB = 4;
 
-    StartWait at(Duration now, long sizeNowMib) {
+    public StartWait at(Duration now, long sizeNowMib) {
         return sizeNowMib >= sizeMib + MIN_GROWTH_MIB
                 ? new StartWait(now, now, sizeNowMib)
                 : new StartWait(now, progressAt, sizeMib);
     }
 
-    boolean isStalled() {
+    public boolean isStalled() {
         return elapsed.minus(progressAt).compareTo(MAX_STALL) > 0;
     }
 
     /** Frequent polls would take a slow machine's CPU from the process. */
-    int pauseMillis() {
-        return Math.clamp(elapsed.toMillis() / 20, 200, 5_000);
+    public int pauseMillis() {
+        return Math.clamp(elapsed.toMillis() / 20, 100, 5_000);
     }
 }

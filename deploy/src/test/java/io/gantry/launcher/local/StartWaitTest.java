@@ -1,4 +1,4 @@
-package io.gantry.launcher.host;
+package io.gantry.launcher.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
