@@ -9,6 +9,7 @@ import io.gantry.control.TestNode;
 import io.gantry.control.TestUsers;
 import io.gantry.control.services.elb.ElbFixture;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,6 +143,10 @@ final class DeploymentRolesTest {
                 "role/deploy",
                 MODIFY,
                 () -> ecs.updateService(r -> r.service("web").forceNewDeployment(true)));
+        assertDenied(
+                "role/deploy",
+                MODIFY,
+                () -> ecs.updateService(r -> r.service("web").serviceRegistries(List.of())));
         assertThat(
                         user.updateService(r -> r.service("web").desiredCount(1))
                                 .service()

@@ -2,7 +2,6 @@ package io.gantry.control.services.ecs.api.service;
 
 import io.gantry.control.aws.JsonForm;
 import io.gantry.control.aws.Pages;
-import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.kernel.state.Reply.Refused;
@@ -36,7 +35,6 @@ import io.gantry.control.services.iam.core.IamState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
@@ -56,7 +54,7 @@ import software.amazon.awssdk.services.ecs.model.UpdateServiceResponse;
 
 /** The operations on services. */
 public final class Services {
-    private static final Set<String> SCALING_MEMBERS = Set.of("cluster", "service", "desiredCount");
+
     private static final int PAGE = 10;
     private static final int LARGEST_PAGE = 100;
     private static final int MOST_DESCRIBED = 10;
@@ -178,14 +176,16 @@ public final class Services {
         throw ApiErrors.unavailable("The service keeps changing. Please try again.");
     }
 
-    /** Whether a request sets nothing but the desired count. */
+    /** Whether a request sets nothing but the desired count. An empty list or false is a change. */
     public static boolean onlyScales(UpdateServiceRequest request) {
-        return request.sdkFields().stream()
-                .allMatch(
-                        field ->
-                                SCALING_MEMBERS.contains(field.memberName())
-                                        || RequestMembers.isEmpty(
-                                                field.getValueOrDefault(request)));
+        return !Boolean.TRUE.equals(request.forceNewDeployment())
+                && request.equalsBySdkFields(
+                        UpdateServiceRequest.builder()
+                                .cluster(request.cluster())
+                                .service(request.service())
+                                .desiredCount(request.desiredCount())
+                                .forceNewDeployment(request.forceNewDeployment())
+                                .build());
     }
 
     private static boolean namesExecutionRole(ClusterState state, ServiceKey key) {
