@@ -156,8 +156,9 @@ class SlowUpload(threading.Thread):
     def run(self):
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", PORT)) as connection:
             connection.request("PUT", f"{self.url.path}?{self.url.query}", headers={"Content-Length": str(16 << 20)})
-            while not select.select([connection.sock], [], [], 1)[0]:
-                connection.send(bytes(32 << 10))
+            with contextlib.suppress(ConnectionError):
+                while not select.select([connection.sock], [], [], 1)[0]:
+                    connection.send(bytes(32 << 10))
             self.answer = connection.getresponse().read().decode()
 
 
