@@ -26,10 +26,18 @@ final class RotateSecretsKeyCommand implements Callable<Integer> {
         String key = api.operate("rotate-secrets-key", empty).path("fingerprint").asString();
         System.out.printf("All nodes have the new key %s.%n", key);
         while (true) {
-            long remaining = api.operate("reencrypt-secrets", empty).path("remaining").asLong();
+            JsonNode reply = api.operate("reencrypt-secrets", empty);
+            long remaining = reply.path("remaining").asLong();
             if (remaining == 0) {
-                System.out.println(
-                        "All values are encrypted with it. Back up the file secrets-key again.");
+                JsonNode missing = reply.path("missingKeys");
+                System.out.printf(
+                        "All %svalues are encrypted with it. Back up the file secrets-key again.%n",
+                        missing.isEmpty() ? "" : "readable ");
+                for (JsonNode old : missing) {
+                    System.out.printf(
+                            "No node has the key %s. Targets, schedules, API destinations and subscriptions that were stored under it stay unreadable until you restore it.%n",
+                            old.asString());
+                }
                 return 0;
             }
             System.out.printf("%d values remain.%n", remaining);

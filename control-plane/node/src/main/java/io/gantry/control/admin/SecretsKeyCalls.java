@@ -66,7 +66,9 @@ public record SecretsKeyCalls(NodeContext node) {
         if (remaining == 0) {
             state().everywhere().forEach(region -> rejectLostValues(region, lost));
         }
-        return JsonNodeFactory.instance.objectNode().put("remaining", remaining);
+        var reply = JsonNodeFactory.instance.objectNode().put("remaining", remaining);
+        lost.keySet().forEach(reply.putArray("missingKeys")::add);
+        return reply;
     }
 
     /** The reasons why outdated keys are unavailable, by their fingerprints. */

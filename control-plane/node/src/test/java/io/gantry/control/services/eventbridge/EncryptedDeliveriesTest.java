@@ -13,6 +13,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
+import io.gantry.control.services.eventbridge.core.InvocationQueue;
 import io.gantry.control.services.eventbridge.core.RuleRow;
 import io.gantry.control.services.eventbridge.invoke.TargetEncryption;
 import io.gantry.control.services.sns.core.SnsState;
@@ -33,6 +34,7 @@ import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 import software.amazon.awssdk.services.sns.SnsClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** URLs, inputs and messages reach their receivers, but neither the log nor a snapshot. */
@@ -113,12 +115,13 @@ final class EncryptedDeliveriesTest extends EventsFixture {
         posts.clear();
     }
 
-    private void rotate() {
+    private JsonNode rotate() {
         var calls = new SecretsKeyCalls(node.context).byName();
         var request = JsonMapper.shared().createObjectNode();
         calls.get("rotate-secrets-key").answer(request);
-        assertThat(calls.get("reencrypt-secrets").answer(request).path("remaining").asLong(-1))
-                .isZero();
+        JsonNode reply = calls.get("reencrypt-secrets").answer(request);
+        assertThat(reply.path("remaining").asLong(-1)).isZero();
+        return reply;
     }
 
     private void assertAllArrive() {
@@ -273,7 +276,7 @@ final class EncryptedDeliveriesTest extends EventsFixture {
         events.putRule(r -> r.name("r").eventPattern(json("{'source':['shop']}")));
         events.putTargets(r -> r.rule("r").targets(TARGET));
         use(node.restored());
-        rotate();
+        assertThat(rotate().path("missingKeys")).hasSize(1);
 
         assertThatThrownBy(() -> sns().listSubscriptions())
                 .hasMessageContainingAll(subscription, "secrets-key");
@@ -284,6 +287,20 @@ final class EncryptedDeliveriesTest extends EventsFixture {
         posts.clear();
         enqueueAll();
         assertAllArrive();
+    }
+
+    @Test
+    void removingATargetDropsItsUnreadableInvocations() throws IOException {
+        events.putRule(r -> r.name("r").eventPattern(json("{'source':['shop']}")));
+        events.putTargets(r -> r.rule("r").targets(TARGET));
+        putEvent();
+        use(node.restored());
+        pass(2);
+        assertThat(InvocationQueue.isEmpty(node.log.state())).isFalse();
+
+        events.removeTargets(r -> r.rule("r").ids("t"));
+        pass(2);
+        assertThat(InvocationQueue.isEmpty(node.log.state())).isTrue();
     }
 
     @Test

@@ -119,8 +119,10 @@ public final class InvocationLoop implements RegionLoop.Step {
                     new TargetEncryption(new FieldCipher(node.keyring(), scope.state()))
                             .decrypt(invocation);
         } catch (AwsServiceException keyMissing) {
-            // The invocation stays due, and uses up no attempt.
-            return CompletableFuture.failedFuture(keyMissing);
+            // While its target exists, the invocation stays due and uses up no attempt.
+            return isRemoved(scope, invocation)
+                    ? CompletableFuture.completedFuture(0L)
+                    : CompletableFuture.failedFuture(keyMissing);
         }
         metrics.attempted(invocation);
         return invoker.invoke(scope, plain)
