@@ -5,10 +5,13 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
 /** Records which members of a request are not acted on, and rejects the unsupported ones. */
@@ -23,7 +26,10 @@ public final class MemberRules {
     private final Map<String, String> rules = new LinkedHashMap<>();
     private final Map<String, String> reasons = new HashMap<>();
     private final Set<String> rejectedByHandler = new HashSet<>();
-    private String ofOthers = ACTED_ON;
+    private UnaryOperator<String> ofOthers = _ -> ACTED_ON;
+
+    /** Derived at the first request: loading the models of all requests would slow the start. */
+    private volatile @Nullable List<String> rejected;
 
     MemberRules() {}
 
@@ -45,29 +51,39 @@ public final class MemberRules {
         return reasons.getOrDefault(path, "");
     }
 
+    void deriveOthers(UnaryOperator<String> rule) {
+        ofOthers = rule;
+    }
+
     void acceptOnly(String... names) {
-        ofOthers = REJECTED;
+        ofOthers = _ -> REJECTED;
         Stream.of(names).forEach(name -> rules.putIfAbsent(name, ACTED_ON));
     }
 
     /** The rule of each top-level member of a request, and of the nested ones that have one. */
     public Map<String, String> of(SdkPojo request) {
         var all = new LinkedHashMap<String, String>();
-        request.sdkFields().forEach(field -> all.put(field.memberName(), ofOthers));
+        request.sdkFields()
+                .forEach(field -> all.put(field.memberName(), ofOthers.apply(field.memberName())));
         all.putAll(rules);
         return all;
     }
 
     void validate(SdkPojo request, Function<String, ? extends RuntimeException> unsupported) {
-        (ofOthers.equals(REJECTED) ? of(request) : rules)
-                .forEach(
-                        (path, rule) -> {
-                            if (rule.equals(REJECTED)
-                                    && !rejectedByHandler.contains(path)
-                                    && !RequestMembers.values(request, path).stream()
-                                            .allMatch(RequestMembers::isEmpty)) {
-                                throw unsupported.apply(path);
-                            }
-                        });
+        List<String> paths = rejected;
+        if (paths == null) {
+            paths =
+                    of(request).entrySet().stream()
+                            .filter(rule -> rule.getValue().equals(REJECTED))
+                            .map(Map.Entry::getKey)
+                            .filter(path -> !rejectedByHandler.contains(path))
+                            .toList();
+            rejected = paths;
+        }
+        for (String path : paths) {
+            if (!RequestMembers.values(request, path).stream().allMatch(RequestMembers::isEmpty)) {
+                throw unsupported.apply(path);
+            }
+        }
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 
@@ -205,6 +206,12 @@ public final class Operation<Q extends SdkPojo> {
     public Operation<Q> sensitive(Class<? extends SdkPojo> structure, String... hidden) {
         hashed = false;
         service.redacts(structure, hidden);
+        return this;
+    }
+
+    /** Derives the {@linkplain MemberRules rule} of each member that has no other from its name. */
+    public Operation<Q> otherMembers(UnaryOperator<String> rule) {
+        members.deriveOthers(rule);
         return this;
     }
 

@@ -1,10 +1,9 @@
 package io.gantry.control.services.ec2.api;
 
 import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.MemberRules;
 import io.gantry.control.aws.api.Operation;
-import io.gantry.control.aws.api.SdkModels;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkField;
@@ -28,15 +27,19 @@ final class Members {
     /** Declares the accepted names, separated by spaces; {@code !} follows a required one. */
     static <Q extends SdkPojo> Operation<Q> declare(Operation<Q> operation, String names) {
         List<String> words = List.of(names.split(" ", -1));
-        for (SdkField<?> field : SdkModels.of(operation.type(), Map.of()).sdkFields()) {
-            String name = field.memberName();
-            if (words.contains(name + '!')) {
-                operation.validates(request -> requireSet(field, request));
-            } else if (!words.contains(name) && !COMMON.contains(name)) {
-                operation.rejects(name);
-            }
-        }
-        return operation;
+        return operation
+                .otherMembers(
+                        name ->
+                                words.contains(name)
+                                                || words.contains(name + '!')
+                                                || COMMON.contains(name)
+                                        ? MemberRules.ACTED_ON
+                                        : MemberRules.REJECTED)
+                .validates(
+                        request ->
+                                request.sdkFields().stream()
+                                        .filter(field -> words.contains(field.memberName() + '!'))
+                                        .forEach(field -> requireSet(field, request)));
     }
 
     private static void requireSet(SdkField<?> field, SdkPojo request) {

@@ -9,6 +9,7 @@ import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.api.MemberRules;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.SdkModels;
 import io.gantry.control.aws.api.ServiceApi;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
-import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
 
 /** Declares S3's operations. Each is authorized against its bucket's policy, and then validated. */
@@ -178,18 +178,21 @@ public final class S3Operations {
         return call;
     }
 
-    /** Adds the rules of the members that many operations share. */
-    private <Q extends SdkPojo> Operation<Q> declare(Operation<Q> operation) {
-        for (SdkField<?> field : Shape.Structure.of(operation.type()).newBuilder().sdkFields()) {
-            String member = field.memberName();
-            if (UNSUPPORTED.matcher(member).matches()) {
-                operation.rejects(member);
-            } else if (WITHOUT_EFFECT.contains(member)) {
-                operation.withoutEffect(member);
-            } else if (RESTRICTED.containsKey(member)) {
-                operation.restricts(member, RESTRICTED.get(member));
-            }
+    /** The rule of a member that many operations share. */
+    private static String ruleOf(String member) {
+        if (UNSUPPORTED.matcher(member).matches()) {
+            return MemberRules.REJECTED;
         }
+        if (WITHOUT_EFFECT.contains(member)) {
+            return MemberRules.WITHOUT_EFFECT;
+        }
+        return RESTRICTED.containsKey(member)
+                ? MemberRules.ONLY + RESTRICTED.get(member)
+                : MemberRules.ACTED_ON;
+    }
+
+    private <Q extends SdkPojo> Operation<Q> declare(Operation<Q> operation) {
+        operation.otherMembers(S3Operations::ruleOf);
         declared.put(operation.type(), operation);
         return operation.authorizedByHandler().unvalidated();
     }
