@@ -159,7 +159,13 @@ final class BoundedPatternTest {
 
     @Test
     void theLargestProgramFitsTheStack() {
-        assertThat(BoundedPattern.compileRe2("(?:^{990}){5}a").matcher("a").find()).isTrue();
+        var largest = BoundedPattern.compileRe2("(?:^{990}){3}a");
+        // Repeats until the matcher is compiled, which makes its frames larger.
+        for (int i = 0; i < 1_000; i++) {
+            assertThat(largest.matcher("a").find()).isTrue();
+        }
+        assertThatThrownBy(() -> BoundedPattern.compileRe2("(?:^{760}){4}a"))
+                .hasMessageContaining("too many repetitions");
     }
 
     @ParameterizedTest
