@@ -55,6 +55,9 @@ final class LoadBalancerIT extends BalancedSite {
     void noRequestFailsWhenTasksAreStoppedDrainedOrInterrupted() throws Exception {
         LoadBalancer balancer = create(DRAIN_REGION, "ECS");
         try (var logs = shared.client(CloudWatchLogsClient.builder(), 1, DRAIN_REGION)) {
+            // The steps need both tasks in one zone, and rebalancing would move one after an undo.
+            ecs.updateService(
+                    r -> r.cluster(NAME).service(NAME).availabilityZoneRebalancing("DISABLED"));
             deliverAccessLogs(logs, balancer);
             awaitDeployed("one");
             // Both tasks end up on w2, whichever had them at first.
