@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the checks for what a machine has, and adds what other machines have found about it. */
 final class MachineChecks {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
     private final List<String> subjects = new ArrayList<>();
     private final Set<Finding> findings = new LinkedHashSet<>();

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /** The Service Connect proxy in the network namespace of one task. Called on the main thread. */
 final class ServedClient implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServedClient.class);
-    private static final long TIMEOUT_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 180;
 
     private final Client client;
     private final WiredClient wired;

@@ -36,7 +36,7 @@ final class ServedNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServedNode.class);
     private static final int TCP = 6;
     private static final int UDP = 17;
-    private static final long TIMEOUT_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 180;
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     /** For the requests under way when a node stops listening. */

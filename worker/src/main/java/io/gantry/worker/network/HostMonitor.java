@@ -14,9 +14,11 @@ import org.slf4j.LoggerFactory;
 /** Checks the host every few seconds while the worker has routers. Runs on their loop. */
 final class HostMonitor {
     private static final Logger log = LoggerFactory.getLogger(HostMonitor.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(3);
+    private static final Duration MIN_PAUSE = Duration.ofSeconds(3);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
     private final Timers loop;
+    private Duration pause = MIN_PAUSE;
     private boolean needed;
     private boolean scheduled;
     private @Nullable Thread choosing;
@@ -32,13 +34,28 @@ final class HostMonitor {
         needed = hasRouters;
         if (needed && !scheduled) {
             scheduled = true;
-            loop.after(INTERVAL, () -> check(plane, reconcile));
+            loop.after(pause, () -> checkAndRepeat(plane, reconcile));
         }
     }
 
+    private void checkAndRepeat(DataPlane plane, Runnable reconcile) {
+        long begun = System.nanoTime();
+        try {
+            check(plane, reconcile);
+        } finally {
+            pause = pauseAfter(Duration.ofNanos(System.nanoTime() - begun));
+            scheduled = false;
+            watch(plane, needed, reconcile);
+        }
+    }
+
+    /** On an overloaded host, checks must leave the loop and the processor to other work. */
+    private static Duration pauseAfter(Duration check) {
+        return Duration.ofMillis(
+                Math.clamp(3 * check.toMillis(), MIN_PAUSE.toMillis(), MAX_PAUSE.toMillis()));
+    }
+
     private void check(DataPlane plane, Runnable reconcile) {
-        scheduled = false;
-        watch(plane, needed, reconcile);
         if (!needed) {
             findings = List.of();
             return;

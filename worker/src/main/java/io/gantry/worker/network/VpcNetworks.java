@@ -39,6 +39,10 @@ import org.slf4j.LoggerFactory;
 public final class VpcNetworks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(VpcNetworks.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** A change waits behind others, and each tool that they run has a timeout of its own. */
+    private static final Duration MAX_LOOP_WAIT = Duration.ofMinutes(10);
+
     private static final Duration RETRY = Duration.ofSeconds(2);
     private static final Duration RESOLVER_POLL = Duration.ofMillis(200);
 
@@ -266,8 +270,10 @@ public final class VpcNetworks implements AutoCloseable {
     Attachment attachment(AcsTask task) throws InterruptedException {
         String id = task.arn().substring(task.arn().lastIndexOf('/') + 1);
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        boolean late = false;
         while (true) {
-            Applied state = applied;
+            // The last look waits for the changes that are under way.
+            Applied state = late ? onLoop(() -> applied) : applied;
             Attachment found = find(state.vpcs(), id);
             String error =
                     found == null
@@ -276,9 +282,10 @@ public final class VpcNetworks implements AutoCloseable {
             if (found != null && error == null) {
                 return found;
             }
-            if (!state.superseded().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            if (late) {
                 throw TaskNetworks.failure(String.valueOf(error));
             }
+            late = !state.superseded().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -302,14 +309,14 @@ public final class VpcNetworks implements AutoCloseable {
         var result = new FutureTask<>(change);
         loop.run(result);
         try {
-            return result.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            return result.get(MAX_LOOP_WAIT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException failure) {
             throw TaskNetworks.failure(
                     String.valueOf(
                             Objects.requireNonNullElse(failure.getCause(), failure).getMessage()));
         } catch (TimeoutException late) {
             result.cancel(false);
-            throw TaskNetworks.failure("timed out after " + TIMEOUT.toSeconds() + " s");
+            throw TaskNetworks.failure("timed out after " + MAX_LOOP_WAIT.toSeconds() + " s");
         }
     }
 
