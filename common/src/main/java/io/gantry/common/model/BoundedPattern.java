@@ -14,8 +14,8 @@ import java.util.regex.PatternSyntaxException;
  * back-references, backtracks within a limit of steps.
  */
 public final class BoundedPattern {
-    /** Instructions. RE2/J can recurse once for each, and 5,000 compiled frames exceed 1 MiB. */
-    static final int MAX_RE2_SIZE = 3_000;
+    /** Instructions. */
+    static final int MAX_RE2_SIZE = 5_000;
 
     private static final int MAX_LENGTH = 8_192;
     private static final int MAX_STEPS = 2_000_000;

@@ -159,13 +159,11 @@ final class BoundedPatternTest {
 
     @Test
     void theLargestProgramFitsTheStack() {
-        var largest = BoundedPattern.compileRe2("(?:^{990}){3}a");
-        // Repeats until the matcher is compiled, which makes its frames larger.
-        for (int i = 0; i < 1_000; i++) {
-            assertThat(largest.matcher("a").find()).isTrue();
-        }
-        assertThatThrownBy(() -> BoundedPattern.compileRe2("(?:^{760}){4}a"))
-                .hasMessageContaining("too many repetitions");
+        var largest = BoundedPattern.compileRe2("(?:^{990}){5}a");
+        assertThat(Re2Stack.match(() -> largest.matcher("a").find())).isTrue();
+        var stored = BoundedPattern.compileRe2("(?:^{990}){50}a", Integer.MAX_VALUE);
+        assertThat(Re2Stack.match(() -> stored.matcher("a").find())).isTrue();
+        assertThat(Re2Stack.match(() -> stored.matcher("b").find())).isFalse();
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.gantry.worker.logs;
 
 import com.google.re2j.Pattern;
+import io.gantry.common.model.Re2Stack;
 import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader.Chunk;
 import io.gantry.worker.runtime.OutputReader.Position;
@@ -108,7 +109,7 @@ final class EventSplitter {
             return;
         }
         if (openEvent.length() + line.length() >= MAX_EVENT_BYTES
-                || eventStart.matcher(decode(line)).find()) {
+                || finds(eventStart, decode(line))) {
             endEvent(events);
         }
         if (openEvent.isEmpty()) {
@@ -151,5 +152,9 @@ final class EventSplitter {
 
     private static String decode(String bytes) {
         return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
+    private static boolean finds(Pattern pattern, String line) {
+        return Re2Stack.match(() -> pattern.matcher(line).find());
     }
 }

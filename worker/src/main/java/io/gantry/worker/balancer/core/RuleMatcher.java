@@ -3,6 +3,7 @@ package io.gantry.worker.balancer.core;
 import com.google.re2j.Pattern;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.IpRange;
+import io.gantry.common.model.Re2Stack;
 import io.gantry.common.model.Wildcard;
 import io.gantry.common.traffic.ListenerRule;
 import io.gantry.common.traffic.ListenerRule.Condition;
@@ -81,7 +82,7 @@ public final class RuleMatcher {
             return Wildcard.RULE.compile(match.value(), ignoreCase);
         }
         Pattern pattern = Pattern.compile(match.value(), ignoreCase ? Pattern.CASE_INSENSITIVE : 0);
-        return text -> pattern.matcher(text).find();
+        return text -> Re2Stack.match(() -> pattern.matcher(text).find());
     }
 
     private static boolean hasParameter(

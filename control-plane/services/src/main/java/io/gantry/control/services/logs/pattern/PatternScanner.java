@@ -2,6 +2,7 @@ package io.gantry.control.services.logs.pattern;
 
 import com.google.re2j.Pattern;
 import io.gantry.common.model.BoundedPattern;
+import io.gantry.common.model.Re2Stack;
 import java.util.function.Predicate;
 
 /** Reads the tokens of a filter pattern. */
@@ -92,7 +93,7 @@ final class PatternScanner {
                 throw error("the regular expression is too large");
             }
             position = end + 1;
-            return value -> pattern.matcher(value).find();
+            return value -> Re2Stack.match(() -> pattern.matcher(value).find());
         } catch (BoundedPattern.RejectedException rejected) {
             throw error("the regular expression " + rejected.getMessage());
         }

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.query;
 
 import com.google.re2j.Pattern;
+import io.gantry.common.model.Re2Stack;
 
 /**
  * A regular expression that a whole text must match. RE2/J matches in time proportional to the
@@ -23,6 +24,6 @@ final class Regex {
     }
 
     boolean matches(String text) {
-        return pattern.matches(text);
+        return Re2Stack.match(() -> pattern.matches(text));
     }
 }
