@@ -55,11 +55,6 @@ public final class MemberRules {
         ofOthers = rule;
     }
 
-    void acceptOnly(String... names) {
-        ofOthers = _ -> REJECTED;
-        Stream.of(names).forEach(name -> rules.putIfAbsent(name, ACTED_ON));
-    }
-
     /** The rule of each top-level member of a request, and of the nested ones that have one. */
     public Map<String, String> of(SdkPojo request) {
         var all = new LinkedHashMap<String, String>();

@@ -239,12 +239,6 @@ public final class Operation<Q extends SdkPojo> {
         return this;
     }
 
-    /** Rejects all other top-level members that have no rule. */
-    public Operation<Q> acceptsOnly(String... names) {
-        members.acceptOnly(names);
-        return this;
-    }
-
     /** Lists members that have no meaning on one's own machines. */
     public Operation<Q> withoutEffect(String... paths) {
         members.add(MemberRules.WITHOUT_EFFECT, paths);
