@@ -38,6 +38,7 @@ public final class FieldCipher {
     private final Supplier<State> state;
     private final @Nullable RequestContext request;
     private final Map<String, EncryptionKey> dataKeys = new HashMap<>();
+    private final Map<String, Boolean> readable = new HashMap<>();
 
     /** May block, to create a data key or to ask other nodes for the secrets key. */
     public FieldCipher(RequestContext request) {
@@ -83,6 +84,23 @@ public final class FieldCipher {
         } catch (KeyUnavailableException missing) {
             throw AwsErrors.unavailable(name + " cannot be decrypted. " + missing.getMessage());
         }
+    }
+
+    /** Whether this node has the key of a field, if that is encrypted; cheap for many fields. */
+    public boolean canDecrypt(@Nullable String ciphertext) {
+        if (ciphertext == null) {
+            return true;
+        }
+        return readable.computeIfAbsent(
+                ciphertext.substring(0, ciphertext.indexOf(':')),
+                generation -> {
+                    try {
+                        dataKey(generation);
+                        return true;
+                    } catch (KeyUnavailableException missing) {
+                        return false;
+                    }
+                });
     }
 
     /** A keyed hash, with which apply can compare fields. It changes with each rotation. */

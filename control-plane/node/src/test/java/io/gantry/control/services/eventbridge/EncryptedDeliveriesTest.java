@@ -304,6 +304,25 @@ final class EncryptedDeliveriesTest extends EventsFixture {
     }
 
     @Test
+    void unreadableInvocationsDoNotBlockAnOverwrittenTarget() throws IOException {
+        events.putRule(r -> r.name("r").eventPattern(json("{'source':['shop']}")));
+        events.putTargets(r -> r.rule("r").targets(TARGET));
+        status = 500;
+        for (int i = 0; i < 20; i++) {
+            putEvent();
+        }
+        use(node.restored());
+        pass(30);
+        rotate();
+        status = 200;
+        posts.clear();
+        events.putTargets(r -> r.rule("r").targets(TARGET));
+        putEvent();
+        pass(2);
+        assertThat(posts).hasSize(1);
+    }
+
+    @Test
     void aLostValueDoesNotStopTheRotationOfOthers() throws IOException {
         node.client(SsmClient.builder())
                 .putParameter(r -> r.name("lost").type("String").value("v"));

@@ -59,6 +59,7 @@ public final class InvocationLoop implements RegionLoop.Step {
             second = now / 1_000;
             started.clear();
         }
+        var cipher = new FieldCipher(scope.node().keyring(), scope.state());
         for (String target : InvocationQueue.targets(scope.state()).toList()) {
             int free =
                     Math.min(
@@ -66,6 +67,11 @@ public final class InvocationLoop implements RegionLoop.Step {
                             MAX_CALLS_PER_TARGET - Collections.frequency(running.values(), target));
             InvocationQueue.due(scope.state(), target, now)
                     .filter(each -> !running.containsKey(each.id()))
+                    .filter(
+                            each ->
+                                    each.expiredAt(now)
+                                            || isReadable(scope, cipher, each)
+                                            || isRemoved(scope, each))
                     .limit(free)
                     .toList()
                     .stream()
@@ -73,6 +79,14 @@ public final class InvocationLoop implements RegionLoop.Step {
                     .forEach(each -> start(scope, each, now));
         }
         return CompletableFuture.completedFuture(scope);
+    }
+
+    /** An invocation whose key is missing stays due, uses no attempt and delays no other. */
+    private static boolean isReadable(
+            RegionLoop.Scope scope, FieldCipher cipher, Invocation invocation) {
+        DestinationRow row = EventBridgeState.destination(scope.state(), invocation.target().arn());
+        return cipher.canDecrypt(invocation.encrypted())
+                && (row == null || cipher.canDecrypt(row.encrypted()));
     }
 
     private boolean acquireRate(RegionLoop.Scope scope, Invocation invocation) {
@@ -119,10 +133,11 @@ public final class InvocationLoop implements RegionLoop.Step {
                     new TargetEncryption(new FieldCipher(node.keyring(), scope.state()))
                             .decrypt(invocation);
         } catch (AwsServiceException keyMissing) {
-            // While its target exists, the invocation stays due and uses up no attempt.
-            return isRemoved(scope, invocation)
-                    ? CompletableFuture.completedFuture(0L)
-                    : CompletableFuture.failedFuture(keyMissing);
+            if (!isRemoved(scope, invocation)) {
+                return CompletableFuture.failedFuture(keyMissing);
+            }
+            metrics.dropped(invocation, "its target was removed, and its key is missing");
+            return CompletableFuture.completedFuture(0L);
         }
         metrics.attempted(invocation);
         return invoker.invoke(scope, plain)
