@@ -156,6 +156,8 @@ final class RouterRules {
      * Egress and ingress are two base chains, so that a packet must pass both. No rule relies on
      * those of the host, which a firewall may flush: the host's loopback is closed here too, and
      * the metadata endpoint is addressed at a TCP port where the host has no server.
+     *
+     * <p>No rule has an anonymous map: a packet that is in it during a reload finds it empty.
      */
     private static String baseChains(LocalVpc view, Uplink uplink) {
         return """
@@ -177,7 +179,8 @@ final class RouterRules {
               }
               chain egress {
                 type filter hook forward priority 0; policy drop
-                ct state vmap { established : accept, related : accept, invalid : drop }
+                ct state established,related accept
+                ct state invalid drop
                 oifname "up0" ip daddr 127.0.0.0/16 drop
                 ct status dnat accept
                 iifname "vx*" oifname "t*" accept
