@@ -3,172 +3,24 @@ package io.gantry.control.services.eventbridge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.control.TestNode;
-import io.gantry.control.aws.JsonForm;
 import io.gantry.control.aws.ServiceEvents;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
-import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.eventbridge.core.InvocationQueue;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.services.cloudwatch.model.Dimension;
-import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
-import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
-import software.amazon.awssdk.services.ecs.model.ContainerOverride;
-import software.amazon.awssdk.services.eventbridge.model.ConnectionQueryStringParameter;
 import software.amazon.awssdk.services.eventbridge.model.EventBus;
-import software.amazon.awssdk.services.eventbridge.model.PutEventsRequestEntry;
-import software.amazon.awssdk.services.eventbridge.model.PutEventsResultEntry;
 import software.amazon.awssdk.services.eventbridge.model.Rule;
 import software.amazon.awssdk.services.eventbridge.model.RuleState;
 import software.amazon.awssdk.services.eventbridge.model.Tag;
 import software.amazon.awssdk.services.eventbridge.model.Target;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
-final class RulesTest extends EventsFixture {
-    private static final String LOG_GROUP = PREFIX.formatted("logs") + "log-group:/aws/events/x";
-    private static final String SHOP = json("{'source':['shop']}");
-
-    private void rule(String pattern, Target.Builder target) {
-        events.putRule(r -> r.name("r").eventPattern(pattern));
-        events.putTargets(r -> r.rule("r").targets(target.id("t").build()));
-    }
-
-    private PutEventsResultEntry put(String source, String detail) {
-        return events.putEvents(
-                        r ->
-                                r.entries(
-                                        PutEventsRequestEntry.builder()
-                                                .source(source)
-                                                .detailType("order")
-                                                .detail(json(detail))
-                                                .build()))
-                .entries()
-                .getFirst();
-    }
-
-    private Target.Builder job(String action) {
-        return Target.builder()
-                .arn(CLUSTER)
-                .roleArn(role("events", action))
-                .ecsParameters(e -> e.taskDefinitionArn(JOB));
-    }
-
-    private Target.Builder webhook() {
-        String connection =
-                events.createConnection(
-                                r ->
-                                        r.name("c")
-                                                .authorizationType("API_KEY")
-                                                .authParameters(
-                                                        a ->
-                                                                a.apiKeyAuthParameters(
-                                                                                k ->
-                                                                                        k.apiKeyName(
-                                                                                                        "X-Key")
-                                                                                                .apiKeyValue(
-                                                                                                        "s3cr3t-key"))
-                                                                        .invocationHttpParameters(
-                                                                                h ->
-                                                                                        h
-                                                                                                .queryStringParameters(
-                                                                                                        ConnectionQueryStringParameter
-                                                                                                                .builder()
-                                                                                                                .key(
-                                                                                                                        "q")
-                                                                                                                .value(
-                                                                                                                        "s3cr3t query")
-                                                                                                                .isValueSecret(
-                                                                                                                        true)
-                                                                                                                .build()))))
-                        .connectionArn();
-        String arn =
-                events.createApiDestination(
-                                r ->
-                                        r.name("d")
-                                                .connectionArn(connection)
-                                                .httpMethod("POST")
-                                                .invocationEndpoint("https://hooks.test/*"))
-                        .apiDestinationArn();
-        return Target.builder().arn(arn).roleArn(role("events", "events:InvokeApiDestination"));
-    }
-
-    private Target.Builder logGroup() {
-        node.client(CloudWatchLogsClient.builder())
-                .createLogGroup(r -> r.logGroupName("/aws/events/x"));
-        return Target.builder().arn(LOG_GROUP);
-    }
-
-    private void allowLogging() {
-        node.client(CloudWatchLogsClient.builder())
-                .putResourcePolicy(
-                        r ->
-                                r.policyName("p")
-                                        .policyDocument(
-                                                json(
-                                                        "{'Version':'2012-10-17','Statement':{'Effect':'Allow','Action':['logs:CreateLogStream','logs:PutLogEvents'],'Principal':{'Service':'events.amazonaws.com'},'Resource':'"
-                                                                + LOG_GROUP
-                                                                + ":*'}}")));
-    }
-
-    /** One member of each logged event. */
-    private List<String> logged(String pointer) {
-        return node
-                .client(CloudWatchLogsClient.builder())
-                .filterLogEvents(r -> r.logGroupName("/aws/events/x"))
-                .events()
-                .stream()
-                .map(event -> parse(event.message()).at(pointer).asString())
-                .toList();
-    }
-
-    private double sum(String metric) {
-        Instant now = node.time.now();
-        var query =
-                MetricDataQuery.builder()
-                        .id("m")
-                        .metricStat(
-                                s ->
-                                        s.period(60)
-                                                .stat("Sum")
-                                                .metric(
-                                                        m ->
-                                                                m.namespace("AWS/Events")
-                                                                        .metricName(metric)
-                                                                        .dimensions(
-                                                                                Dimension.builder()
-                                                                                        .name(
-                                                                                                "RuleName")
-                                                                                        .value("r")
-                                                                                        .build())))
-                        .build();
-        var results =
-                node.context
-                        .metrics()
-                        .query(
-                                new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
-                                List.of(query),
-                                now.minusSeconds(3600),
-                                now);
-        pass(1);
-        return results.orTimeout(10, TimeUnit.SECONDS).join().getFirst().values().stream()
-                .mapToDouble(Double::doubleValue)
-                .sum();
-    }
-
-    private static JsonNode parse(String text) {
-        return JsonMapper.shared().readTree(text);
-    }
-
+final class RulesTest extends RulesFixture {
     @Test
     void managesBusesRulesTargetsAndTags() {
         String bus =
@@ -418,126 +270,5 @@ final class RulesTest extends EventsFixture {
         pass(1);
 
         assertThat(posts).extracting(Post::body).containsExactly("{\"n\":1}");
-    }
-
-    @Test
-    void aWebhookGetsSecretsThatAreNeitherStoredPlainNorDescribed() throws Exception {
-        rule(SHOP, webhook().httpParameters(h -> h.pathParameterValues("$.detail.id")));
-        put("shop", "{'id':'a/b?c'}");
-        pass(1);
-
-        assertThat(posts)
-                .singleElement()
-                .satisfies(
-                        post -> {
-                            assertThat(post.uri())
-                                    .hasToString("https://hooks.test/a%2Fb%3Fc?q=s3cr3t%20query");
-                            assertThat(post.headers()).containsEntry("x-key", "s3cr3t-key");
-                        });
-        assertThat(
-                        new String(
-                                JsonForm.of(events.describeConnection(r -> r.name("c"))),
-                                StandardCharsets.UTF_8))
-                .contains("X-Key")
-                .doesNotContain("s3cr3t");
-        assertThat(new String(node.snapshot(), StandardCharsets.ISO_8859_1))
-                .contains("X-Key")
-                .doesNotContain("s3cr3t");
-    }
-
-    @Test
-    void anUpdatedConnectionFetchesAnOauthToken() {
-        rule(SHOP, webhook());
-        events.updateConnection(
-                r ->
-                        r.name("c")
-                                .authorizationType("OAUTH_CLIENT_CREDENTIALS")
-                                .authParameters(
-                                        a ->
-                                                a.oAuthParameters(
-                                                        o ->
-                                                                o.authorizationEndpoint(
-                                                                                "https://auth.test/token")
-                                                                        .httpMethod("POST")
-                                                                        .clientParameters(
-                                                                                c ->
-                                                                                        c.clientID(
-                                                                                                        "id")
-                                                                                                .clientSecret(
-                                                                                                        "pw")))));
-        put("shop", "{}");
-        pass(1);
-
-        assertThat(posts)
-                .extracting(post -> post.headers().get("authorization"))
-                .containsExactly("Basic aWQ6cHc=", "Bearer t0k");
-    }
-
-    @Test
-    void retriesBackOffAndEndWithTheRetryPolicy() {
-        rule(SHOP, webhook().retryPolicy(p -> p.maximumRetryAttempts(5)));
-        status = 503;
-        put("shop", "{}");
-        pass(120);
-
-        assertThat(posts).hasSize(6);
-        assertThat(posts.get(5).atMillis() - posts.get(4).atMillis()).isBetween(8_000L, 17_200L);
-
-        status = 404;
-        put("shop", "{}");
-        pass(60);
-        assertThat(posts).hasSize(7);
-        assertThat(sum("FailedInvocations")).isEqualTo(2);
-        assertThat(sum("RetryInvocationAttempts")).isEqualTo(5);
-        assertThat(InvocationQueue.isEmpty(node.log.state())).isTrue();
-    }
-
-    @Test
-    void aFullQueueThrottlesItsProducer() {
-        rule(SHOP, webhook());
-        String large = "{'text':'" + "x".repeat(250_000) + "'}";
-        List<PutEventsResultEntry> results =
-                Stream.generate(() -> put("shop", large)).limit(68).toList();
-
-        assertThat(results.get(65).errorCode()).isNull();
-        assertThat(results.getLast().errorCode()).isEqualTo("ThrottlingException");
-    }
-
-    @Test
-    void waitingEventsOfEcsLeaveAQuarterOfTheBufferForAnotherAccount() {
-        node.submit(
-                new Command.CreateAccountKey(
-                        new InstallationIdentity.AccessKey("AKIATENANT", "secret"),
-                        "111122223333"));
-        rule(
-                json("{'detail':{'startedBy':['me']}}"),
-                webhook()
-                        .inputTransformer(
-                                t ->
-                                        t.inputPathsMap(
-                                                        Map.of(
-                                                                "c",
-                                                                "$.detail.overrides.containerOverrides[0].command[0]"))
-                                                .inputTemplate('"' + "<c>".repeat(100) + '"')));
-        Target target = events.listTargetsByRule(r -> r.rule("r")).targets().getFirst();
-        events.putTargets(
-                r ->
-                        r.rule("r")
-                                .targets(
-                                        target.toBuilder().id("u").build(),
-                                        target.toBuilder().id("v").build()));
-        var override = ContainerOverride.builder().name("job").command("x".repeat(5_000)).build();
-        for (int i = 0; i < 2; i++) {
-            ecs.runTask(
-                    r ->
-                            r.taskDefinition("job")
-                                    .startedBy("me")
-                                    .count(10)
-                                    .overrides(o -> o.containerOverrides(override)));
-        }
-        pass(5);
-
-        // Each of the 60 invocations takes 0.48 MiB: 32 MiB hold all, and 24 MiB do not.
-        assertThat(posts.size()).isBetween(50, 52);
     }
 }
