@@ -27,7 +27,12 @@ final class VmTasks {
                 "--role-name=probe",
                 "--assume-role-policy-document",
                 """
-                {"Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"Service": "ecs-tasks.amazonaws.com"}}]}""");
+                {"Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"Service": ["ecs-tasks.amazonaws.com", "ecs.amazonaws.com"]}}]}""");
+        installation.aws(
+                "iam",
+                "attach-role-policy",
+                "--role-name=probe",
+                "--policy-arn=arn:aws:iam::aws:policy/service-role/AmazonECSInfrastructureRolePolicyForVolumes");
         subnet =
                 installation
                         .aws("ec2", "describe-subnets", "--filters=Name=default-for-az,Values=true")
