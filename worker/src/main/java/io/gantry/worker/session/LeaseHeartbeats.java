@@ -53,7 +53,8 @@ final class LeaseHeartbeats {
     }
 
     private void beat() {
-        if (clock.nanoTime() - answeredNanos > PATIENCE.toNanos()) {
+        // A worker that was stalled has not asked, and a new connection would add to its load.
+        if (stamps.size() > 1 && clock.nanoTime() - answeredNanos > PATIENCE.toNanos()) {
             leave.accept("the node renews no lease");
             return;
         }

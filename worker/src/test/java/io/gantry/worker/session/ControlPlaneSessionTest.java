@@ -173,6 +173,18 @@ final class ControlPlaneSessionTest {
     }
 
     @Test
+    void aWorkerThatWasStalledStaysWithItsNode() {
+        connected();
+        var socket = plane.socket("acs");
+        socket.deliver(new AcsMessage.GantryLeaseMessage(0));
+        time.settle();
+        time.skip(Duration.ofSeconds(9));
+        time.settle();
+        assertThat(socket.closed).isFalse();
+        assertThat(beats()).containsExactly(1L, 2L);
+    }
+
+    @Test
     void aNodeThatRenewsNoLeaseIsLeftForAnother() {
         connected();
         var first = plane.socket("acs");
