@@ -74,7 +74,8 @@ record JavaRegex(Pattern metered, @Nullable String linear, List<Atom> atoms, int
                                         FIRST_SYMBOL + Arrays.binarySearch(alphabet, c)));
         try {
             Object[] classes = atoms.stream().map(atom -> symbolClass(atom, alphabet)).toArray();
-            return com.google.re2j.Pattern.matches(linear.formatted(classes), symbols);
+            String program = linear.formatted(classes);
+            return Re2Stack.match(() -> com.google.re2j.Pattern.matches(program, symbols));
         } catch (StackOverflowError tooDeep) {
             return null;
         }
