@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.EcsRequest;
@@ -137,7 +138,7 @@ public final class ApiClient {
 
     /** Begins to read what goes on for long, such as {@code events}, of whichever node answers. */
     public InputStream stream(String name, JsonNode request) {
-        InputStream found = Patience.await(LIMIT, () -> tryStream(name, request));
+        InputStream found = retry(() -> tryStream(name, request));
         if (found == null) {
             throw new Failure(
                     "%s: no node answered within %d s; the last one: %s"
@@ -182,12 +183,17 @@ public final class ApiClient {
         return null;
     }
 
+    /** The first attempt does not count: on a slow machine, its TLS set-up can use up the limit. */
+    private static <T> @Nullable T retry(Supplier<@Nullable T> attempt) {
+        T first = attempt.get();
+        return first != null ? first : Patience.await(LIMIT, attempt);
+    }
+
     private byte[] askAny(Protocol protocol, String path, String operation, byte[] body) {
         // As in the SDKs: a write whose reply was lost takes effect once.
         String invocation = UUID.randomUUID().toString();
         byte[] reply =
-                Patience.await(
-                        LIMIT,
+                retry(
                         () -> {
                             for (URI node : nodes) {
                                 byte[] answer =
