@@ -23,6 +23,9 @@ modules+=,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,j
 make_runtime() {
     "$JAVA_HOME/bin/jlink" --add-modules "$modules" --output "$1" \
         --no-header-files --no-man-pages --strip-native-debug-symbols exclude-debuginfo-files --compress zip-6
+    # Only the five providers of java.base stay. The JVM searches the class path for each one whose
+    # module is missing, which would load all of Bouncy Castle before the first TLS connection.
+    sed -i -E '/^security\.provider\.([6-9]|[0-9]{2})=/d' "$1/conf/security/java.security"
 }
 
 main() {
