@@ -91,6 +91,11 @@ install_podman() {
     conda_install podman podman
 }
 
+install_proxy_peers() {
+    require_commands haproxy:haproxy nginx:nginx
+    /usr/bin/python3 -c 'import grpc' 2>/dev/null || install_packages python3-grpcio
+}
+
 install_skopeo() {
     require_commands skopeo:skopeo
 }

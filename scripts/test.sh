@@ -62,7 +62,7 @@ lint_scripts() {
 lint_python() {
     require_commands pyflakes3:pyflakes3
     command -v pyflakes3 >/dev/null || return 0
-    find deploy/src/test/clients -name '*.py' -print | grep -vxFf scripts/unchecked-scripts.txt | xargs pyflakes3
+    find deploy/src/test/clients worker/src/test/clients -name '*.py' -print | grep -vxFf scripts/unchecked-scripts.txt | xargs pyflakes3
 }
 
 # Runs tsc on the console's source, and ESLint on its source and tests and on the CDK apps.

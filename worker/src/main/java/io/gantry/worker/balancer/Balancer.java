@@ -39,6 +39,7 @@ final class Balancer {
     final Network host;
     final Network vpc;
     final Set<Timed> timed = new HashSet<>();
+    final PooledConnections pooled = new PooledConnections();
     @Nullable AccessLog accessLog;
     private final Map<String, TrafficCounter> traffic = new HashMap<>();
     private final Map<String, TargetGroup> groups = new LinkedHashMap<>();
@@ -63,6 +64,7 @@ final class Balancer {
                                 _ -> {
                                     long now = nowMillis();
                                     List.copyOf(timed).forEach(each -> each.checkTimeout(now));
+                                    pooled.closeIdleAt(now + IDLE_CHECK_MILLIS);
                                 });
     }
 

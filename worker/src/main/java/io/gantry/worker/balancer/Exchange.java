@@ -159,12 +159,24 @@ final class Exchange implements Upstream.User {
             entry.sentBytes += last.length();
         }
         finish();
-        var written = last == null ? response.end() : response.end(last);
-        if (closeAfter) {
-            written.onComplete(_ -> client.close());
-        }
+        endResponse(last);
         if (!request.isEnded()) {
             request.handler(null).resume();
+        }
+    }
+
+    /** Ends only the response. The client may still be sending, and must be able to read it. */
+    void endResponse(@Nullable Buffer last) {
+        var written = last == null ? response.end() : response.end(last);
+        if (closeAfter) {
+            written.onComplete(
+                    _ -> {
+                        if (request.isEnded()) {
+                            client.close();
+                        } else {
+                            Sockets.shutDownOutput(Sockets.channel(client.connection));
+                        }
+                    });
         }
     }
 
@@ -174,6 +186,8 @@ final class Exchange implements Upstream.User {
         if (finish()) {
             if (request.version() == HttpVersion.HTTP_2) {
                 response.reset(HTTP2_INTERNAL_ERROR);
+            } else if (request.version() == HttpVersion.HTTP_1_0) {
+                Sockets.reset(Sockets.channel(client.connection));
             } else {
                 client.close();
             }

@@ -5,6 +5,7 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.HostAndPort;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -70,16 +71,39 @@ final class ForwardedHeaders {
                         to.add(name, value);
                     }
                 });
-        for (String listed : from.getAll("connection")) {
-            for (String name : listed.split(",", -1)) {
-                if (!name.isBlank() && !name.strip().equalsIgnoreCase("content-length")) {
-                    to.remove(name.strip());
-                }
+        for (String name : members(from, "connection")) {
+            if (!name.equalsIgnoreCase("content-length")) {
+                to.remove(name);
             }
         }
         if (from.contains("transfer-encoding")) {
             to.remove("content-length");
         }
+    }
+
+    /** The members of a header whose lines are lists with commas. */
+    static List<String> members(MultiMap headers, String name) {
+        if (!headers.contains(name)) {
+            return List.of();
+        }
+        var members = new ArrayList<String>();
+        for (String line : headers.getAll(name)) {
+            for (String member : line.split(",", -1)) {
+                if (!member.isBlank()) {
+                    members.add(member.strip());
+                }
+            }
+        }
+        return members;
+    }
+
+    static boolean hasConnectionOption(MultiMap headers, String option) {
+        for (String each : members(headers, "connection")) {
+            if (each.equalsIgnoreCase(option)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isHopByHop(String name) {

@@ -3,6 +3,7 @@ package io.gantry.worker.balancer;
 import io.gantry.common.traffic.ListenerRule.Forward;
 import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.netty.channel.ConnectTimeoutException;
+import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
@@ -15,7 +16,6 @@ import io.vertx.core.net.HostAndPort;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +29,8 @@ final class Forwarding {
     private static final int HTTP2_CANCEL = 8;
     private static final Set<String> IDEMPOTENT = Set.of("GET", "HEAD", "OPTIONS", "PUT", "DELETE");
 
+    private static final Set<String> WITH_BODY = Set.of("POST", "PUT", "PATCH");
+
     private final Exchange exchange;
     private final HttpServerRequest request;
     private final HttpServerResponse response;
@@ -36,7 +38,7 @@ final class Forwarding {
     private final TargetGroup group;
     private final HostAndPort authority;
     private final MultiMap headers;
-    private final boolean webSocket;
+    private final List<String> upgrades;
     private final List<Upstream> unreachable = new ArrayList<>();
     private long sentNanos;
     private @Nullable Upstream target;
@@ -63,13 +65,8 @@ final class Forwarding {
         this.headers = headers;
         request = exchange.request;
         response = exchange.response;
-        webSocket =
-                request.version() == HttpVersion.HTTP_1_1
-                        && request.method().equals(HttpMethod.GET)
-                        && "websocket".equalsIgnoreCase(request.getHeader("upgrade"))
-                        && !request.headers().contains("transfer-encoding")
-                        && Objects.requireNonNullElse(request.getHeader("content-length"), "0")
-                                .equals("0");
+        upgrades = Upstream.usesHttp2(group.config()) ? List.of() : Upgrades.offered(request);
+        Upgrades.name(headers, upgrades);
     }
 
     static void start(Exchange exchange, Forward forward, HostAndPort authority) {
@@ -172,7 +169,10 @@ final class Forwarding {
 
     private void send(Upstream chosen, HttpClientRequest opened) {
         opened.exceptionHandler(Sockets::logFailure);
+        boolean pooled =
+                exchange.frontend.balancer.pooled.acquire(opened.connection(), exchange.frontend);
         if (exchange.isFinished()) {
+            exchange.frontend.balancer.pooled.release(opened.connection());
             opened.reset(HTTP2_CANCEL);
             return;
         }
@@ -182,10 +182,10 @@ final class Forwarding {
             exchange.entry.sentToTarget = Instant.now();
         }
         headSent = false;
-        boolean pooled = chosen.markUsed(opened.connection());
-        if (!pooled) {
-            opened.connection().exceptionHandler(Sockets::logFailure);
+        if (!chosen.http2()) {
+            opened.putHeader("Host", authority.toString());
         }
+        opened.earlyHintsHandler(marked -> InterimResponses.relay(exchange, marked));
         opened.authority(authority).headers().addAll(headers);
         opened.response()
                 .onComplete(
@@ -195,20 +195,26 @@ final class Forwarding {
                                 retryOrFail(chosen, pooled);
                             }
                         });
-        if (webSocket) {
-            headSent = true;
-            opened.putHeader("Connection", "Upgrade").putHeader("Upgrade", "websocket").connect();
-        } else if (chosen.http2() && request.method().equals(HttpMethod.POST)) {
-            // In a streaming call the target may be the first to send a message.
-            headSent = true;
-            opened.putHeader("te", "trailers")
-                    .setChunked(!headers.contains("content-length"))
-                    .writeHead();
+        if (chosen.http2()
+                && (request.method().equals(HttpMethod.POST)
+                        || request.headers().contains("te", "trailers", true))) {
+            opened.putHeader("te", "trailers");
         }
         if (requestEnded) {
             sendEnd();
-        } else {
-            request.resume();
+            return;
+        }
+        request.resume();
+        if (!request.method().equals(HttpMethod.GET)) {
+            Sockets.afterRead(opened.connection(), () -> sendHead(opened));
+        }
+    }
+
+    /** The target may respond, or send the first message of a stream, before there is any body. */
+    private void sendHead(HttpClientRequest opened) {
+        if (opened.equals(outbound) && !headSent) {
+            headSent = true;
+            opened.setChunked(!headers.contains("content-length")).writeHead();
         }
     }
 
@@ -259,42 +265,59 @@ final class Forwarding {
         bodySent = true;
         exchange.touch();
         group.traffic().add(Counter.BYTES, data.length());
-        to.write(data);
-        if (to.equals(outbound) && to.writeQueueFull()) {
+        Future<Void> written = to.write(data);
+        if (to.equals(outbound) && !written.isComplete() && to.writeQueueFull()) {
             request.pause();
-            to.drainHandler(_ -> request.resume());
+            // No drain handler is called after a failed write, or after the response has ended.
+            written.onComplete(
+                    _ -> {
+                        if (!request.isEnded()) {
+                            request.resume();
+                        }
+                    });
         }
     }
 
     private void sendEnd() {
-        if (outbound != null && !webSocket) {
-            headSent = true;
-            exchange.touch();
-            outbound.end();
+        if (outbound == null) {
+            return;
+        }
+        if (!headSent
+                && outbound.version() != HttpVersion.HTTP_2
+                && !headers.contains("content-length")
+                && (request.headers().contains("transfer-encoding")
+                        || (exchange.client.isHttp2()
+                                && WITH_BODY.contains(request.method().name())))) {
+            outbound.putHeader("Content-Length", "0");
+        }
+        headSent = true;
+        exchange.touch();
+        outbound.end();
+        if (responseEnded) {
+            exchange.finish();
         }
     }
 
     private void relay(Upstream chosen, HttpClientResponse answer) {
         answer.exceptionHandler(Sockets::logFailure);
         int status = answer.statusCode();
-        if (exchange.isFinished() || (status < 200 && !(webSocket && status == 101))) {
-            fail();
+        var relay = new ResponseRelay(exchange, group, answer);
+        boolean upgraded = status == 101 && requestEnded && !upgrades.isEmpty();
+        if (exchange.isFinished() || (status < 200 && !upgraded)) {
+            relay.fail();
             return;
         }
         group.observe(chosen, status < 502 || status > 504);
         if (status == 503 && retryElsewhere(chosen, status)) {
             return;
         }
-        answer.exceptionHandler(_ -> fail());
+
         answered = true;
         exchange.touch();
-        try {
-            ForwardedHeaders.copy(answer.headers(), response.headers());
-        } catch (IllegalArgumentException invalidHeader) {
-            fail();
+        if (!relay.copyHead()) {
+            relay.fail();
             return;
         }
-        response.setStatusCode(status);
         group.traffic().targetResponded(status, (System.nanoTime() - sentNanos) / 1_000);
         if (exchange.entry != null) {
             exchange.entry.targetResponded = Instant.now();
@@ -302,69 +325,22 @@ final class Forwarding {
             exchange.entry.status = status;
         }
         Stickiness.setCookies(forward, group, chosen, request.headers(), response.headers());
-        if (status == 101) {
-            upgrade(chosen, answer);
-            return;
-        }
-        // A gRPC status among the headers must arrive in the frame that ends the stream.
-        boolean streamed =
-                !response.headers().contains("content-length")
-                        && status != 204
-                        && status != 304
-                        && !request.method().equals(HttpMethod.HEAD)
-                        && !(chosen.http2() && answer.headers().contains("grpc-status"));
-        if (streamed && request.version() == HttpVersion.HTTP_1_0) {
-            exchange.closeAfterResponse();
-        }
-        exchange.completeHead();
-        if (streamed) {
-            response.setChunked(true).writeHead();
-        }
-        answer.handler(data -> relayBody(answer, data)).endHandler(_ -> relayEnd(answer));
-    }
-
-    private void relayBody(HttpClientResponse answer, Buffer data) {
-        if (!exchange.isFinished()) {
-            exchange.touch();
-            group.traffic().add(Counter.BYTES, data.length());
-            response.write(data);
-            if (!exchange.isFinished() && response.writeQueueFull()) {
-                answer.pause();
-                response.drainHandler(_ -> answer.resume());
-            }
+        if (upgraded) {
+            outbound = null;
+            Upgrades.tunnel(exchange, group, chosen, answer);
+        } else {
+            relay.stream(() -> endResponse(status < 300 && !chosen.http2()));
         }
     }
 
-    private void relayEnd(HttpClientResponse answer) {
+    /** A target that has accepted a request early still gets the rest of its body. */
+    private void endResponse(boolean accepted) {
         responseEnded = true;
-        if (!exchange.isFinished()) {
-            if (!answer.trailers().isEmpty()) {
-                answer.trailers().forEach((name, value) -> response.putTrailer(name, value));
-            }
+        if (accepted && !requestEnded) {
+            exchange.endResponse(null);
+        } else {
             exchange.end(null);
         }
-    }
-
-    private void fail() {
-        if (!exchange.isFinished()) {
-            if (!response.headWritten()) {
-                response.headers().clear();
-            }
-            exchange.respond(502);
-        }
-    }
-
-    private void upgrade(Upstream chosen, HttpClientResponse answer) {
-        HttpFrontend frontend = exchange.frontend;
-        outbound = null;
-        response.putHeader("Connection", "Upgrade").putHeader("Upgrade", "websocket");
-        var tunnel =
-                new Tunnel(frontend.balancer, group, () -> frontend.settings().idleMillis(), false);
-        tunnel.use(chosen);
-        tunnel.attach(answer.netSocket(), Sockets.channel(answer.request().connection()));
-        frontend.balancer.timed.remove(exchange.client);
-        exchange.finish();
-        request.toNetSocket().onComplete(tunnel::attach, _ -> tunnel.abort());
     }
 
     private void finished() {
@@ -377,8 +353,10 @@ final class Forwarding {
 
     /** A request that is incomplete in either direction takes its HTTP/1 connection with it. */
     private void releaseTarget() {
-        HttpClientRequest unfinished =
-                requestEnded && responseEnded && !webSocket ? null : outbound;
+        HttpClientRequest unfinished = requestEnded && responseEnded ? null : outbound;
+        if (outbound != null) {
+            exchange.frontend.balancer.pooled.release(outbound.connection());
+        }
         outbound = null;
         if (unfinished != null && unfinished.version() == HttpVersion.HTTP_2) {
             unfinished.reset(HTTP2_CANCEL);

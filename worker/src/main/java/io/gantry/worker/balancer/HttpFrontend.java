@@ -29,8 +29,20 @@ import org.jspecify.annotations.Nullable;
 /** An HTTP or HTTPS listener: admits connections, validates requests and applies the rules. */
 final class HttpFrontend implements Frontend {
     private static final int MAX_REQUEST_LINE_BYTES = 16 * 1024;
-    private static final int MAX_HEADER_BYTES = 64 * 1024;
-    private static final int MAX_STREAMS = 128;
+    static final int MAX_HEADER_BYTES = 64 * 1024;
+    static final int MAX_STREAMS = 128;
+    private static final int MAX_SERVICE_CONNECT_STREAMS = 1_024;
+
+    /**
+     * Renewed when half is used, so the windows of {@link #MAX_STREAMS} stalled streams stall no
+     * other.
+     */
+    static final int CONNECTION_WINDOW_BYTES = 2 * MAX_STREAMS * 64 * 1024;
+
+    /** A connection with more cancelled streams in a window is closed. */
+    private static final int MAX_RESETS = 5_000;
+
+    private static final int RESET_WINDOW_SECONDS = 10;
 
     /** How long an idle connection stays open after the listener has closed. */
     private static final Duration SHUTDOWN_DELAY = Duration.ofSeconds(5);
@@ -64,11 +76,17 @@ final class HttpFrontend implements Frontend {
                         .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
                         .setMaxHeaderSize(MAX_HEADER_BYTES)
                         .setMaxChunkSize(64 * 1024)
+                        .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
+                        .setHttp2RstFloodMaxRstFramePerWindow(MAX_RESETS)
+                        .setHttp2RstFloodWindowDuration(RESET_WINDOW_SECONDS)
                         .setPerFrameWebSocketCompressionSupported(false)
                         .setPerMessageWebSocketCompressionSupported(false)
                         .setInitialSettings(
                                 new Http2Settings()
-                                        .setMaxConcurrentStreams(MAX_STREAMS)
+                                        .setMaxConcurrentStreams(
+                                                settings.isServiceConnect()
+                                                        ? MAX_SERVICE_CONNECT_STREAMS
+                                                        : MAX_STREAMS)
                                         .setMaxHeaderListSize(MAX_HEADER_BYTES));
         if (tls != null) {
             tls.install(options);
@@ -185,6 +203,9 @@ final class HttpFrontend implements Frontend {
         if (request.version() == HttpVersion.HTTP_1_0
                 && request.headers().contains("content-length")) {
             // In HTTP/1.0 the decoder keeps the first of two lengths and hides the second.
+            exchange.closeAfterResponse();
+        }
+        if (ForwardedHeaders.hasConnectionOption(request.headers(), "close")) {
             exchange.closeAfterResponse();
         }
         ListenerRule rule = rules.match(head);

@@ -1,15 +1,28 @@
 package io.gantry.worker.balancer;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.ssl.SslHandler;
+import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.internal.net.NetSocketInternal;
+import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.core.net.impl.ShutdownEvent;
+import io.vertx.core.net.impl.VertxConnection;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -28,6 +41,31 @@ final class Sockets {
 
     static Channel channel(HttpConnection connection) {
         return ((ConnectionBase) connection).channel();
+    }
+
+    static Channel channel(NetSocket socket) {
+        return ((NetSocketInternal) socket).channelHandlerContext().channel();
+    }
+
+    /** Adds a handler that sees decoded messages before the Vert.x connection does. */
+    static void addBelowVertx(Channel channel, ChannelHandler handler) {
+        channel.pipeline().addBefore("handler", null, handler);
+    }
+
+    /** Runs an action after the input that has been read is handled. */
+    static void afterRead(HttpConnection connection, Runnable action) {
+        channel(connection).eventLoop().execute(action);
+    }
+
+    /** Writes a response without a body to an HTTP/1 client, after all earlier output. */
+    static ChannelFuture writeHead(HttpConnection client, int status, MultiMap headers) {
+        var head =
+                new DefaultFullHttpResponse(
+                        HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
+        headers.forEach((name, value) -> head.headers().add(name, value));
+        ChannelPromise written = channel(client).newPromise();
+        ((VertxConnection) client).writeToChannel(head, true, written);
+        return written;
     }
 
     /**
@@ -82,5 +120,19 @@ final class Sockets {
         if (first != null) {
             var _ = first.close();
         }
+    }
+
+    /** Closes with a reset, which the peer cannot take for the end of the data. */
+    static void reset(Channel channel) {
+        if (channel.isOpen()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            abort(channel);
+        }
+    }
+
+    /** Ends the output and goes on reading. A close with unread input would be a reset. */
+    static void shutDownOutput(Channel channel) {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        var _ = tls == null ? ((DuplexChannel) channel).shutdownOutput() : tls.closeOutbound();
     }
 }

@@ -7,7 +7,6 @@ import io.gantry.common.traffic.TrafficCounts.Counter;
 import io.gantry.worker.balancer.core.Attributes;
 import io.gantry.worker.balancer.core.ProxyProtocol;
 import io.vertx.core.Future;
-import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
@@ -80,7 +79,7 @@ final class TcpFrontend implements Frontend {
     }
 
     private void accept(NetSocket client) {
-        socket.accepted(((NetSocketInternal) client).channelHandlerContext().channel());
+        socket.accepted(Sockets.channel(client));
         Forward forward = listener.rules().getLast().forward();
         TargetGroup group = forward == null ? null : balancer.group(forward, null);
         if (group == null
@@ -97,7 +96,10 @@ final class TcpFrontend implements Frontend {
                         group,
                         () -> idleMillis,
                         tls == null && group.config().protocol() != Protocol.TLS);
-        tunnel.attach(client);
+        if (group.endpoint == null) {
+            tunnel.countKeepalives();
+        }
+        tunnel.attach(Sockets.channel(client));
         group.traffic().increment(Counter.NEW_CONNECTIONS);
         SocketAddress source = client.remoteAddress();
         byte[] preface =
@@ -137,6 +139,7 @@ final class TcpFrontend implements Frontend {
                         target.connectTimeoutMillis)
                 .andThen(result -> group.observe(target, result.succeeded()))
                 .onComplete(
-                        tunnel::attach, _ -> connect(tunnel, group, clientAddress, preface, tried));
+                        connected -> tunnel.attach(Sockets.channel(connected)),
+                        _ -> connect(tunnel, group, clientAddress, preface, tried));
     }
 }

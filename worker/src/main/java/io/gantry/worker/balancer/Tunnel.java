@@ -1,46 +1,26 @@
 package io.gantry.worker.balancer;
 
 import io.gantry.common.traffic.TrafficCounts.Counter;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
-import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.net.NetSocketInternal;
-import io.vertx.core.net.NetSocket;
+import io.netty.util.ReferenceCountUtil;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Relays bytes between two sockets. Back-pressure stops the channel's reads instead of pausing the
- * stream, so that the end of input cannot overtake queued data.
- */
+/** Relays bytes, half-closes and resets between two channels, below their Vert.x connections. */
 final class Tunnel implements Balancer.Timed, Upstream.User {
-    private static final class End {
-        final NetSocket socket;
-        final Channel channel;
-        Future<Void> lastWrite = Future.succeededFuture();
-
-        End(NetSocket socket, Channel channel) {
-            this.socket = socket;
-            this.channel = channel;
-        }
-
-        void setReading(boolean reading) {
-            channel.config().setAutoRead(reading);
-        }
-
-        /** Closes once all output is written. */
-        void close() {
-            lastWrite.onComplete(
-                    _ -> {
-                        var _ = channel.close();
-                    });
-        }
-    }
+    private static final int SAMPLES_PER_TIMEOUT = 20;
 
     private final Balancer balancer;
     private final TargetGroup group;
@@ -48,13 +28,14 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
     private final boolean halfClose;
     private final List<End> ends = new ArrayList<>(2);
 
-    /** What the first socket did before the second was attached. */
-    private final List<Runnable> pending = new ArrayList<>();
+    /** What the first channel did before the second was attached. */
+    private final List<Consumer<End>> pending = new ArrayList<>();
 
     private @Nullable Upstream target;
     private long activeMillis = Balancer.nowMillis();
-    private int outputsShutDown;
-
+    private long sampledMillis = activeMillis;
+    private long segments;
+    private boolean countsKeepalives;
     private boolean finished;
 
     /** With {@code halfClose}, one direction goes on after the other has ended; not for TLS. */
@@ -64,6 +45,11 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
         this.idleMillis = idleMillis;
         this.halfClose = halfClose;
         balancer.timed.add(this);
+    }
+
+    /** Lets TCP keepalive probes from either side restart the idle timeout. */
+    void countKeepalives() {
+        countsKeepalives = true;
     }
 
     /** Counts the tunnel against a target, and no longer against the previous one. */
@@ -81,91 +67,41 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
         return finished;
     }
 
-    void attach(NetSocket socket) {
-        attach(socket, ((NetSocketInternal) socket).channelHandlerContext().channel());
-    }
-
-    /** Adds one of the two sockets; the second starts the relay. */
-    void attach(NetSocket socket, Channel channel) {
-        if (finished) {
+    /** Adds one of the two channels, and removes its codecs. The second starts the relay. */
+    void attach(Channel channel, String... codecs) {
+        if (finished || !channel.isOpen()) {
             Sockets.abort(channel);
+            abort();
             return;
         }
-        var own = new End(socket, channel);
-        int peer = 1 - ends.size();
+        var own = new End(channel);
         ends.add(own);
-        socket.exceptionHandler(Sockets::logFailure);
-        socket.handler(data -> whenAttached(() -> write(own, ends.get(peer), data)));
-        // In a later turn of the event loop, after the data that was read before the close.
-        var _ =
-                channel.closeFuture()
-                        .addListener(
-                                _ ->
-                                        channel.eventLoop()
-                                                .execute(
-                                                        () ->
-                                                                whenAttached(
-                                                                        () ->
-                                                                                onClosed(
-                                                                                        ends.get(
-                                                                                                peer)))));
-        if (halfClose) {
-            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-            ((NetSocketInternal) socket)
-                    .eventHandler(
-                            event -> {
-                                if (event instanceof ChannelInputShutdownEvent) {
-                                    whenAttached(() -> shutDownOutput(ends.get(peer)));
-                                }
-                            });
-        }
-        ends.getFirst().setReading(ends.size() == 2);
+        // After a failed write, what the peer had sent can still be read.
+        channel.config().setAutoClose(false).setOption(ChannelOption.ALLOW_HALF_CLOSURE, halfClose);
+        Sockets.addBelowVertx(channel, own);
+        List.of(codecs).forEach(channel.pipeline()::remove);
+        ends.getFirst().channel.config().setAutoRead(ends.size() == 2);
         if (ends.size() == 2) {
-            pending.forEach(Runnable::run);
+            pending.forEach(action -> action.accept(own));
             pending.clear();
+            channel.flush();
         }
-    }
-
-    private void whenAttached(Runnable action) {
-        if (ends.size() == 2) {
-            action.run();
-        } else {
-            pending.add(action);
-        }
-    }
-
-    private void write(End from, End to, Buffer data) {
-        activeMillis = Balancer.nowMillis();
-        group.traffic().add(Counter.BYTES, data.length());
-        to.lastWrite = to.socket.write(data);
-        if (to.channel.isOpen() && to.socket.writeQueueFull()) {
-            from.setReading(false);
-            to.socket.drainHandler(_ -> from.setReading(true));
-        }
-    }
-
-    private void onClosed(End peer) {
-        if (peer.channel.isOpen()) {
-            peer.close();
-        } else {
-            finish();
-        }
-    }
-
-    private void shutDownOutput(End end) {
-        end.lastWrite.onComplete(
-                written -> {
-                    if (written.failed() || ++outputsShutDown == 2) {
-                        end.close();
-                    } else {
-                        var _ = ((DuplexChannel) end.channel).shutdownOutput();
-                    }
-                });
     }
 
     @Override
     public void checkTimeout(long nowMillis) {
-        if (nowMillis - activeMillis >= idleMillis.getAsLong()) {
+        long idle = idleMillis.getAsLong();
+        if (countsKeepalives
+                && (nowMillis - sampledMillis >= idle / SAMPLES_PER_TIMEOUT
+                        || nowMillis - activeMillis >= idle)) {
+            long before = segments;
+            segments = ends.stream().mapToLong(end -> TcpInfo.segmentsReceived(end.channel)).sum();
+            sampledMillis = nowMillis;
+            if (segments != before) {
+                activeMillis = nowMillis;
+            }
+        }
+        if (nowMillis - activeMillis >= idle) {
             abort();
         }
     }
@@ -180,5 +116,101 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
         finished = true;
         balancer.timed.remove(this);
         use(null);
+    }
+
+    private final class End extends ChannelInboundHandlerAdapter {
+        final Channel channel;
+        private boolean inputEnded;
+        private boolean outputEnded;
+        private boolean reset;
+
+        End(Channel channel) {
+            this.channel = channel;
+        }
+
+        private void toPeer(Consumer<End> action) {
+            if (ends.size() == 2) {
+                action.accept(ends.get(1 - ends.indexOf(this)));
+            } else {
+                pending.add(action);
+            }
+        }
+
+        private void afterOutput(Runnable action) {
+            var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> action.run());
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (message instanceof ByteBuf data) {
+                activeMillis = Balancer.nowMillis();
+                group.traffic().add(Counter.BYTES, data.readableBytes());
+                // The copy needs no release if no second channel comes.
+                ByteBuf kept = ends.size() == 2 ? data.retain() : Unpooled.copiedBuffer(data);
+                toPeer(
+                        peer -> {
+                            var _ = peer.channel.write(kept);
+                        });
+            }
+            ReferenceCountUtil.release(message);
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            toPeer(peer -> peer.channel.flush());
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
+            toPeer(peer -> peer.channel.config().setAutoRead(outputEnded || channel.isWritable()));
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof ChannelInputShutdownEvent) {
+                inputEnded = true;
+                toPeer(peer -> peer.afterOutput(peer::shutDownOutput));
+            } else if (event instanceof ChannelOutputShutdownEvent) {
+                outputEnded = true;
+                channelWritabilityChanged(context);
+            } else {
+                context.fireUserEventTriggered(event);
+            }
+            if (inputEnded && outputEnded) {
+                var _ = context.close();
+            }
+        }
+
+        private void shutDownOutput() {
+            var _ = ((DuplexChannel) channel).shutdownOutput();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+            Sockets.logFailure(failure);
+            reset = failure instanceof SocketException;
+            Sockets.abort(channel);
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            toPeer(
+                    peer -> {
+                        if (peer.channel.isOpen()) {
+                            peer.afterOutput(() -> peer.close(reset));
+                        } else {
+                            finish();
+                        }
+                    });
+            context.fireChannelInactive();
+        }
+
+        private void close(boolean withReset) {
+            if (withReset) {
+                Sockets.reset(channel);
+            } else {
+                var _ = channel.close();
+            }
+        }
     }
 }

@@ -8,8 +8,10 @@ import io.gantry.worker.balancer.core.HealthState;
 import io.gantry.worker.balancer.core.ServiceConnectAttributes;
 import io.gantry.worker.balancer.core.StickyCookie;
 import io.gantry.worker.balancer.core.TargetChoice;
+import io.gantry.worker.balancer.core.Uris;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientBuilder;
 import io.vertx.core.http.HttpClientOptions;
@@ -18,11 +20,9 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** One registered target: its health, its pooled connections and the traffic under way. */
@@ -45,8 +45,7 @@ final class Upstream implements TargetChoice.Candidate {
     private final boolean tls;
     private final boolean http2;
     private final Set<User> users = new HashSet<>();
-    private final Set<HttpConnection> usedConnections =
-            Collections.newSetFromMap(new WeakHashMap<>());
+
     private @Nullable HttpClientAgent client;
     private boolean removed;
 
@@ -72,7 +71,16 @@ final class Upstream implements TargetChoice.Candidate {
                 clientOptions(tls, http2).setConnectTimeout(connectTimeoutMillis);
         return vertx.httpClientBuilder()
                 .with(options)
-                .withConnectHandler(connection -> Sockets.acceptBareLineFeeds(connection, options));
+                .withConnectHandler(connection -> prepare(connection, options));
+    }
+
+    private static void prepare(HttpConnection connection, HttpClientOptions options) {
+        connection.exceptionHandler(Sockets::logFailure);
+        // A target may respond and close during an upload; its response is read after the failed
+        // write.
+        Sockets.channel(connection).config().setAutoClose(false);
+        Sockets.acceptBareLineFeeds(connection, options);
+        InterimResponses.install(Sockets.channel(connection));
     }
 
     private static HttpClientOptions clientOptions(boolean tls, boolean http2) {
@@ -84,7 +92,12 @@ final class Upstream implements TargetChoice.Candidate {
                 .setTrustAll(true)
                 .setVerifyHost(false)
                 .setKeepAliveTimeout(POOLED_IDLE_SECONDS)
-                .setHttp2MultiplexingLimit(128)
+                .setHttp2MultiplexingLimit(HttpFrontend.MAX_STREAMS)
+                .setHttp2ConnectionWindowSize(HttpFrontend.CONNECTION_WINDOW_BYTES)
+                .setInitialSettings(
+                        new Http2Settings()
+                                .setPushEnabled(false)
+                                .setMaxHeaderListSize(HttpFrontend.MAX_HEADER_BYTES))
                 .setMaxChunkSize(64 * 1024)
                 .setMaxHeaderSize(MAX_RESPONSE_HEADER_BYTES);
     }
@@ -103,13 +116,12 @@ final class Upstream implements TargetChoice.Candidate {
                                                         .setHttp2MaxSize(128))
                                         .build();
                     }
-                    return client.request(method, target.port(), target.address(), uri);
+                    return client.request(
+                            method,
+                            target.port(),
+                            target.address(),
+                            http2 ? uri : Uris.forUtf8Encoder(uri));
                 });
-    }
-
-    /** Records that a connection carries a request, and returns whether it did so before. */
-    boolean markUsed(HttpConnection connection) {
-        return !usedConnections.add(connection);
     }
 
     void acquire(User user) {

@@ -11,6 +11,7 @@ import io.gantry.common.traffic.TargetGroupConfig;
 import io.gantry.common.traffic.TargetGroupConfig.HealthCheck;
 import io.gantry.common.traffic.TargetGroupConfig.Target;
 import io.gantry.common.traffic.TargetReport;
+import io.gantry.worker.balancer.core.ServiceConnectAttributes;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
@@ -156,6 +157,29 @@ final class BalancerFixture implements AutoCloseable {
             TargetGroupConfig group,
             BalancerConfig.Certificate... certificates) {
         apply(listener(protocol, null, List.of(forwardTo(group.arn())), certificates), group);
+    }
+
+    /** Serves a target whose port gets no health checks. */
+    void serveUnchecked(Protocol protocol, int targetPort) {
+        var check = new HealthCheck(Protocol.TCP, named("").port(), "", 300, 20, 2, 2, "");
+        serve(
+                protocol,
+                new TargetGroupConfig(
+                        "g", protocol, "HTTP1", Map.of(), check, List.of(targetAt(targetPort))));
+    }
+
+    /** Serves a target as Service Connect does, where clients may use HTTP/2 without TLS. */
+    void serveAsEndpoint(String targetVersion, int targetPort) {
+        listenerAttributes.put(ServiceConnectAttributes.PROTOCOL, "HTTP2");
+        serve(
+                Protocol.HTTP,
+                new TargetGroupConfig(
+                        "g",
+                        Protocol.HTTP,
+                        targetVersion,
+                        Map.of(ServiceConnectAttributes.DISCOVERY_NAME, "g"),
+                        new HealthCheck(Protocol.TCP, 0, "", 300, 20, 2, 2, ""),
+                        List.of(targetAt(targetPort))));
     }
 
     Listener listener(

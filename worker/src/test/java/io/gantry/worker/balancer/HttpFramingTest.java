@@ -60,7 +60,6 @@ final class HttpFramingTest {
                         POST + "Content-Length: 5\r\nTransfer-Encoding: chunked\r\n",
                         POST + "Transfer-Encoding: chunked\r\nContent-Length: 5\r\n",
                         POST + "Transfer-Encoding: xchunked\r\n",
-                        POST + "Transfer-Encoding: gzip, chunked\r\n",
                         POST + "Transfer-Encoding: chunked\r\nTransfer-Encoding: identity\r\n",
                         POST + "Transfer-Encoding : chunked\r\n",
                         POST + "Host: b\r\n",
@@ -78,6 +77,19 @@ final class HttpFramingTest {
                     .matches("(?s)HTTP/1.[01] 400 .*")
                     .containsOnlyOnce("HTTP/1.");
         }
+        assertThat(completed).isEmpty();
+    }
+
+    @Test
+    void anUnknownTransferCodingIsNotImplemented() throws IOException {
+        serveEcho();
+        assertThat(
+                        balancer.raw(
+                                POST
+                                        + "Transfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n"
+                                        + SECOND))
+                .startsWith("HTTP/1.1 501")
+                .containsOnlyOnce("HTTP/1.");
         assertThat(completed).isEmpty();
     }
 

@@ -21,7 +21,7 @@ public final class RequestValidator {
             return 400;
         }
         if (!encodings.isEmpty() && !encodings.getFirst().equalsIgnoreCase("chunked")) {
-            return 400;
+            return encodings.getFirst().matches("(?i)(?!chunked)[a-z-]+, *chunked") ? 501 : 400;
         }
         if (request.method().equals("TRACE")) {
             return 405;

@@ -1,12 +1,14 @@
 package io.gantry.worker.balancer.core;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 /** Normalizes parts of a URI, so that another spelling of a path does not get past a rule. */
-final class Uris {
+public final class Uris {
     private Uris() {}
 
     /** Decodes unreserved characters and removes dot segments (RFC 3986, section 6.2.2). */
@@ -56,5 +58,26 @@ final class Uris {
             }
         }
         return decoded.toString();
+    }
+
+    /**
+     * Turns a target with one character for each byte into text that UTF-8 encodes as those bytes.
+     * If they are not UTF-8, they are percent-encoded.
+     */
+    public static String forUtf8Encoder(String target) {
+        String text =
+                new String(target.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+        return text.indexOf(0xFFFD) < 0
+                ? text
+                : target.chars()
+                        .mapToObj(
+                                c ->
+                                        c < 0x80
+                                                ? Character.toString(c)
+                                                : "%"
+                                                        + HexFormat.of()
+                                                                .withUpperCase()
+                                                                .toHexDigits((byte) c))
+                        .collect(Collectors.joining());
     }
 }

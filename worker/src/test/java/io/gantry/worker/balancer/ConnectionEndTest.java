@@ -1,0 +1,174 @@
+package io.gantry.worker.balancer;
+
+import static io.gantry.worker.balancer.BalancerFixture.LOOPBACK;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gantry.common.net.TestPorts;
+import io.gantry.common.traffic.BalancerConfig.Protocol;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import jdk.net.ExtendedSocketOptions;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What each side receives when the other responds early, falls silent or closes. */
+final class ConnectionEndTest {
+    private static final int LARGE = 16 << 20;
+    private static final String UPLOAD = "POST / HTTP/1.1|Host: a|Content-Length: " + LARGE + "||";
+    private static final String GET = "GET / HTTP/1.1|Host: a||";
+    private static final String EMPTY = "HTTP/1.1 200 OK|Content-Length: 0||";
+
+    @AutoClose private final BalancerFixture balancer = new BalancerFixture();
+
+    @AutoClose
+    private final ServerSocket listener =
+            new ServerSocket(TestPorts.reserve(), 50, InetAddress.ofLiteral(LOOPBACK));
+
+    @AutoClose private Socket client;
+    @AutoClose private Socket target;
+
+    ConnectionEndTest() throws IOException {
+        listener.setSoTimeout(30_000);
+    }
+
+    /** Connects, and lets the target read the head of a request. */
+    private void begin(Protocol protocol, String head) throws IOException {
+        balancer.serveUnchecked(protocol, listener.getLocalPort());
+        client = balancer.connect();
+        write(client, head);
+        target = listener.accept();
+        target.setSoTimeout(30_000);
+        readHead(target);
+    }
+
+    private static void write(Socket socket, String text) throws IOException {
+        socket.getOutputStream().write(text.replace("|", "\r\n").getBytes(ISO_8859_1));
+    }
+
+    private static String readHead(Socket socket) throws IOException {
+        return Message.readHead(socket.getInputStream()).start();
+    }
+
+    private static FutureTask<Void> send(Socket socket, int bytes, boolean close) {
+        var sending =
+                new FutureTask<Void>(
+                        () -> {
+                            socket.getOutputStream().write(new byte[bytes]);
+                            if (close) {
+                                socket.close();
+                            }
+                            return null;
+                        });
+        Thread.startVirtualThread(sending);
+        return sending;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.1", "1.0"})
+    void aRejectedUploadGetsTheTargetsResponse(String version) throws Exception {
+        for (int round = 0; round < 5; round++) {
+            begin(Protocol.HTTP, UPLOAD.replace("1.1", version));
+            var sending = send(client, LARGE, false);
+            target.getInputStream().skipNBytes(100_000);
+            write(target, "HTTP/1.1 413 Too Large|Connection: close|Content-Length: 2||no");
+            target.close();
+            sending.get(30, TimeUnit.SECONDS);
+            assertThat(Message.read(client.getInputStream(), false))
+                    .extracting(Message::start, Message::body)
+                    .containsExactly("413 Too Large", "no");
+            client.close();
+        }
+    }
+
+    @Test
+    void aTargetThatAcceptsEarlyGetsTheWholeBody() throws Exception {
+        begin(Protocol.HTTP, UPLOAD);
+        write(target, EMPTY);
+        assertThat(readHead(client)).isEqualTo("200 OK");
+        var sending = send(client, LARGE, false);
+        assertThat(target.getInputStream().readNBytes(LARGE).length).isEqualTo(LARGE);
+        sending.get();
+        write(client, GET);
+        assertThat(readHead(target)).isEqualTo("GET /");
+    }
+
+    @Test
+    void aSlowClientGetsAllThatATargetSentBeforeItClosed() throws Exception {
+        begin(Protocol.HTTP, GET);
+        write(target, "HTTP/1.1 200 OK|Connection: close|Content-Length: " + LARGE + "||");
+        assertThat(readHead(client)).isEqualTo("200 OK");
+        var sending = send(target, LARGE, true);
+        for (int part = 0; part < 256; part++) {
+            assertThat(client.getInputStream().readNBytes(LARGE / 256).length)
+                    .isEqualTo(LARGE / 256);
+            Thread.sleep(2);
+        }
+        sending.get();
+    }
+
+    @Test
+    void closeCountsAmongOtherOptions() throws IOException {
+        begin(Protocol.HTTP, "GET / HTTP/1.1|Host: a|Connection: TE, close||");
+        write(target, "HTTP/1.1 200 OK|Connection: Upgrade, close|Content-Length: 0||");
+        readHead(client);
+        assertThat(client.getInputStream().read()).isEqualTo(-1);
+        assertThat(target.getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void aPooledConnectionEndsWithTheIdleTimeout() throws IOException {
+        begin(Protocol.HTTP, GET);
+        write(target, "HTTP/1.1 200 OK|Keep-Alive: timeout=600|Content-Length: 0||");
+        readHead(client);
+        balancer.attributes.put("idle_timeout.timeout_seconds", "1");
+        balancer.serveUnchecked(Protocol.HTTP, listener.getLocalPort());
+        assertThat(target.getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void anUpgradedConnectionCanBeHalfClosed() throws IOException {
+        begin(Protocol.HTTP, "POST / HTTP/1.1|Host: a|Connection: Upgrade|Upgrade: tcp||");
+        write(target, "HTTP/1.1 101 OK|Connection: Upgrade|Upgrade: tcp||first ");
+        assertThat(readHead(client)).startsWith("101");
+        write(client, "echo");
+        client.shutdownOutput();
+        target.getOutputStream().write(target.getInputStream().readAllBytes());
+        target.close();
+        assertThat(client.getInputStream()).hasContent("first echo");
+    }
+
+    @Test
+    void aNetworkBalancerPassesOnAReset() throws IOException {
+        begin(Protocol.TCP, GET);
+        write(target, EMPTY);
+        target.setSoLinger(true, 0);
+        target.close();
+        assertThat(readHead(client)).isEqualTo("200 OK");
+        assertThatThrownBy(() -> client.getInputStream().read())
+                .isInstanceOf(SocketException.class);
+    }
+
+    @Test
+    void keepalivesRestartTheIdleTimeoutOfANetworkBalancer() throws IOException {
+        balancer.listenerAttributes.put("tcp.idle_timeout.seconds", "2");
+        begin(Protocol.TCP, GET);
+        client.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 1);
+        client.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 1);
+        client.setKeepAlive(true);
+        client.setSoTimeout(4_000);
+        assertThatThrownBy(() -> client.getInputStream().read())
+                .isInstanceOf(SocketTimeoutException.class);
+        client.setKeepAlive(false);
+        assertThat(target.getInputStream().read()).isEqualTo(-1);
+    }
+}
