@@ -55,6 +55,9 @@ final class ClientConnection implements Balancer.Timed {
     void finished(Exchange exchange) {
         exchanges.remove(exchange);
         idleSinceMillis = Balancer.nowMillis();
+        if (closing && exchanges.isEmpty() && !Sockets.channel(connection).isOpen()) {
+            frontend.balancer.timed.remove(this);
+        }
         if (isHttp2() && !goingAway && isExpired()) {
             goingAway = true;
             connection.shutdown(MAX_DRAIN);

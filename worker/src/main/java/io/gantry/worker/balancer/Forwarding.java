@@ -49,6 +49,7 @@ final class Forwarding {
     private boolean requestEnded;
     private boolean answered;
     private boolean responseEnded;
+    private boolean targetCloses;
 
     private Forwarding(
             Exchange exchange,
@@ -171,17 +172,16 @@ final class Forwarding {
         opened.exceptionHandler(Sockets::logFailure);
         boolean pooled =
                 exchange.frontend.balancer.pooled.acquire(opened.connection(), exchange.frontend);
+        outbound = opened;
+        headSent = false;
         if (exchange.isFinished()) {
-            exchange.frontend.balancer.pooled.release(opened.connection());
-            opened.reset(HTTP2_CANCEL);
+            releaseTarget();
             return;
         }
-        outbound = opened;
         sentNanos = System.nanoTime();
         if (exchange.entry != null) {
             exchange.entry.sentToTarget = Instant.now();
         }
-        headSent = false;
         if (!chosen.http2()) {
             opened.putHeader("Host", authority.toString());
         }
@@ -205,7 +205,7 @@ final class Forwarding {
             return;
         }
         request.resume();
-        if (!request.method().equals(HttpMethod.GET)) {
+        if (!request.method().equals(HttpMethod.GET) && upgrades.isEmpty()) {
             Sockets.afterRead(opened.connection(), () -> sendHead(opened));
         }
     }
@@ -318,6 +318,11 @@ final class Forwarding {
             relay.fail();
             return;
         }
+        targetCloses = ForwardedHeaders.hasConnectionOption(answer.headers(), "close");
+        if (targetCloses) {
+            // Vert.x would close before the end of the request.
+            answer.headers().set("connection", "keep-alive");
+        }
         group.traffic().targetResponded(status, (System.nanoTime() - sentNanos) / 1_000);
         if (exchange.entry != null) {
             exchange.entry.targetResponded = Instant.now();
@@ -337,6 +342,7 @@ final class Forwarding {
     private void endResponse(boolean accepted) {
         responseEnded = true;
         if (accepted && !requestEnded) {
+            response.closeHandler(null);
             exchange.endResponse(null);
         } else {
             exchange.end(null);
@@ -351,21 +357,34 @@ final class Forwarding {
         releaseTarget();
     }
 
-    /** A request that is incomplete in either direction takes its HTTP/1 connection with it. */
     private void releaseTarget() {
-        HttpClientRequest unfinished = requestEnded && responseEnded ? null : outbound;
-        if (outbound != null) {
-            exchange.frontend.balancer.pooled.release(outbound.connection());
-        }
+        HttpClientRequest sent = outbound;
         outbound = null;
-        if (unfinished != null && unfinished.version() == HttpVersion.HTTP_2) {
-            unfinished.reset(HTTP2_CANCEL);
-        } else if (unfinished != null) {
-            Sockets.abort(Sockets.channel(unfinished.connection()));
+        if (sent != null) {
+            release(sent);
         }
         if (target != null) {
             target.release(exchange);
             target = null;
+        }
+    }
+
+    /** A request that is incomplete in either direction takes its HTTP/1 connection with it. */
+    private void release(HttpClientRequest sent) {
+        exchange.frontend.balancer.pooled.release(sent.connection());
+        if (requestEnded && responseEnded) {
+            // A server that has refused an upgrade may no longer read HTTP.
+            if (targetCloses || !upgrades.isEmpty()) {
+                sent.connection().close();
+            }
+        } else if (sent.version() == HttpVersion.HTTP_2) {
+            if (!headSent) {
+                // Vert.x's pool never gets back the place of a stream that has not begun.
+                sent.setChunked(true).writeHead();
+            }
+            sent.reset(HTTP2_CANCEL);
+        } else {
+            Sockets.abort(Sockets.channel(sent.connection()));
         }
     }
 }

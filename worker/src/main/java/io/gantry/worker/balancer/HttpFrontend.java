@@ -33,11 +33,8 @@ final class HttpFrontend implements Frontend {
     static final int MAX_STREAMS = 128;
     private static final int MAX_SERVICE_CONNECT_STREAMS = 1_024;
 
-    /**
-     * Renewed when half is used, so the windows of {@link #MAX_STREAMS} stalled streams stall no
-     * other.
-     */
-    static final int CONNECTION_WINDOW_BYTES = 2 * MAX_STREAMS * 64 * 1024;
+    /** Bounds what is queued for a client. One stalled upload leaves room for the others. */
+    private static final int CONNECTION_WINDOW_BYTES = 256 * 1024;
 
     /** A connection with more cancelled streams in a window is closed. */
     private static final int MAX_RESETS = 5_000;
@@ -159,7 +156,9 @@ final class HttpFrontend implements Frontend {
                         _ -> {
                             client.ignoreFurtherRequests();
                             clients.remove(connection);
-                            balancer.timed.remove(client);
+                            if (client.exchanges.isEmpty()) {
+                                balancer.timed.remove(client);
+                            }
                         });
     }
 

@@ -1,6 +1,10 @@
 package io.gantry.worker.balancer;
 
 import io.gantry.common.traffic.TrafficCounts.Counter;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Stream;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientResponse;
@@ -37,10 +41,7 @@ final class ResponseRelay {
         } catch (IllegalArgumentException invalidHeader) {
             return false;
         }
-        if (ForwardedHeaders.hasConnectionOption(headers, "close")) {
-            // Vert.x would pool the connection if the header has further options.
-            headers.set("connection", "close");
-        }
+
         if ((status == 101 || status == 426) && !exchange.client.isHttp2()) {
             Upgrades.name(response.headers(), ForwardedHeaders.members(headers, "upgrade"));
         }
@@ -94,18 +95,30 @@ final class ResponseRelay {
         }
     }
 
-    /** A paused HTTP/1 response would lose its queued data when the target closes. */
+    /**
+     * Stops the target, not the stream of Vert.x, which loses what it has queued when the target
+     * closes or resets. Other streams of an HTTP/2 connection go on.
+     */
     private void setPaused(boolean wanted) {
         if (paused == wanted) {
             return;
         }
         paused = wanted;
-        if (answer.version() != HttpVersion.HTTP_2) {
-            Sockets.channel(answer.request().connection()).config().setAutoRead(!wanted);
-        } else if (wanted) {
-            answer.pause();
-        } else {
-            answer.resume();
+        Channel channel = Sockets.channel(answer.request().connection());
+        Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
+        if (http2 == null) {
+            channel.config().setAutoRead(!wanted);
+            return;
+        }
+        Http2Stream stream = http2.connection().stream((int) answer.request().streamId());
+        if (stream != null) {
+            var flow = http2.decoder().flowController();
+            try {
+                flow.incrementWindowSize(stream, (wanted ? -1 : 1) * flow.initialWindowSize());
+                channel.flush();
+            } catch (Http2Exception invalidWindow) {
+                fail();
+            }
         }
     }
 

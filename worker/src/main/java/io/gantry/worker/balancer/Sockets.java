@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -25,6 +26,7 @@ import io.vertx.core.net.impl.ShutdownEvent;
 import io.vertx.core.net.impl.VertxConnection;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,5 +136,14 @@ final class Sockets {
     static void shutDownOutput(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         var _ = tls == null ? ((DuplexChannel) channel).shutdownOutput() : tls.closeOutbound();
+    }
+
+    /** Sends keepalive probes after this much silence. */
+    static void probeAfter(Channel channel, Duration silence) {
+        channel.config()
+                .setOption(
+                        NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE),
+                        Math.clamp(silence.toSeconds(), 1, Short.MAX_VALUE));
+        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
     }
 }

@@ -12,6 +12,7 @@ import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -78,6 +79,11 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
         ends.add(own);
         // After a failed write, what the peer had sent can still be read.
         channel.config().setAutoClose(false).setOption(ChannelOption.ALLOW_HALF_CLOSURE, halfClose);
+        if (countsKeepalives) {
+            // Finds a vanished peer while the other sends keepalives; too rare to keep a tunnel
+            // open.
+            Sockets.probeAfter(channel, Duration.ofMillis(3 * idleMillis.getAsLong()));
+        }
         Sockets.addBelowVertx(channel, own);
         List.of(codecs).forEach(channel.pipeline()::remove);
         ends.getFirst().channel.config().setAutoRead(ends.size() == 2);
@@ -165,6 +171,7 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
             toPeer(peer -> peer.channel.config().setAutoRead(outputEnded || channel.isWritable()));
         }
 
+        /** Passes on no event: Vert.x would close at the start of a graceful shutdown. */
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof ChannelInputShutdownEvent) {
@@ -173,8 +180,6 @@ final class Tunnel implements Balancer.Timed, Upstream.User {
             } else if (event instanceof ChannelOutputShutdownEvent) {
                 outputEnded = true;
                 channelWritabilityChanged(context);
-            } else {
-                context.fireUserEventTriggered(event);
             }
             if (inputEnded && outputEnded) {
                 var _ = context.close();

@@ -93,7 +93,6 @@ final class Upstream implements TargetChoice.Candidate {
                 .setVerifyHost(false)
                 .setKeepAliveTimeout(POOLED_IDLE_SECONDS)
                 .setHttp2MultiplexingLimit(HttpFrontend.MAX_STREAMS)
-                .setHttp2ConnectionWindowSize(HttpFrontend.CONNECTION_WINDOW_BYTES)
                 .setInitialSettings(
                         new Http2Settings()
                                 .setPushEnabled(false)

@@ -103,6 +103,27 @@ final class ConnectionEndTest {
     }
 
     @Test
+    void theBodyArrivesAlthoughBothSidesCloseAfterAnEarlyResponse() throws Exception {
+        begin(Protocol.HTTP, UPLOAD);
+        write(target, "HTTP/1.1 202 Accepted|Connection: close|Content-Length: 0||");
+        readHead(client);
+        var sending = send(client, LARGE, true);
+        assertThat(target.getInputStream().readAllBytes().length).isEqualTo(LARGE);
+        sending.get();
+    }
+
+    @Test
+    void aTcpConnectionOutlivesItsListener() throws IOException {
+        begin(Protocol.TCP, GET);
+        balancer.stopListening();
+        client.setSoTimeout(500);
+        assertThatThrownBy(() -> client.getInputStream().read())
+                .isInstanceOf(SocketTimeoutException.class);
+        write(client, GET);
+        assertThat(readHead(target)).isEqualTo("GET /");
+    }
+
+    @Test
     void aSlowClientGetsAllThatATargetSentBeforeItClosed() throws Exception {
         begin(Protocol.HTTP, GET);
         write(target, "HTTP/1.1 200 OK|Connection: close|Content-Length: " + LARGE + "||");

@@ -80,9 +80,10 @@ final class DifferentialTest {
                 if (each.get('=').equals("plain")) {
                     assertThat(own.client().getFirst().body()).isEqualTo("ok");
                 }
-                if (!(each.containsKey('?')
-                        ? Pattern.compile(each.get('?')).matcher(own.toString()).find()
-                        : own.equals(peer))) {
+                if (own.toString().contains("no answer")
+                        || !(each.containsKey('?')
+                                ? Pattern.compile(each.get('?')).matcher(own.toString()).find()
+                                : own.equals(peer))) {
                     differences.add(
                             "%s%n  Gantry:  %s%n  HAProxy: %s%n"
                                     .formatted(each.get('='), own, peer)

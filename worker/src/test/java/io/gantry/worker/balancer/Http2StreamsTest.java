@@ -1,14 +1,18 @@
 package io.gantry.worker.balancer;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.traffic.TargetGroupConfig.Target;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerOptions;
 import java.io.EOFException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Streams that share a connection do not harm each other. */
 final class Http2StreamsTest {
     @AutoClose private final BalancerFixture balancer = new BalancerFixture();
+    private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
 
     private static Message get(String path) {
         return new Message("GET " + path, List.of("host: a"), "", List.of());
@@ -27,6 +32,7 @@ final class Http2StreamsTest {
                 balancer.target(
                         new HttpServerOptions().setHttp2RstFloodMaxRstFramePerWindow(100_000),
                         request -> {
+                            connections.add(request.connection());
                             if (request.path().equals("/large")) {
                                 request.response().end("x".repeat(32 << 20));
                             } else if (!request.path().equals("/silent")) {
@@ -52,8 +58,11 @@ final class Http2StreamsTest {
             client.write(get("/"));
             assertThat(client.read().field("x")).hasSize(12_000);
             client.cancel();
-            assertThat(cancelAndCall(client, 500).body()).isEqualTo("ok");
-            client.cancel();
+            for (int round = 0; round < 10; round++) {
+                assertThat(cancelAndCall(client, 50).body()).isEqualTo("ok");
+                client.cancel();
+            }
+            assertThat(connections).hasSize(1);
             assertThatThrownBy(() -> cancelAndCall(client, 20_000))
                     .isInstanceOfAny(EOFException.class, SocketException.class);
         }
@@ -67,6 +76,16 @@ final class Http2StreamsTest {
             for (int call = 0; call < 30; call++) {
                 assertThat(balancer.raw("GET / HTTP/1.0\r\nHost: a\r\n\r\n")).endsWith("ok");
             }
+        }
+    }
+
+    @Test
+    void aLargeResponseReachesASlowClient() throws Exception {
+        try (Socket client = balancer.connect()) {
+            client.getOutputStream().write("GET /large HTTP/1.0\r\n\r\n".getBytes(ISO_8859_1));
+            Message.readHead(client.getInputStream());
+            Thread.sleep(1_000);
+            assertThat(client.getInputStream().readAllBytes().length).isEqualTo(32 << 20);
         }
     }
 }
