@@ -1,5 +1,6 @@
 package io.gantry.control.services.s3;
 
+import static io.gantry.control.services.s3.S3Calls.fails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,9 +10,7 @@ import io.gantry.common.wire.Identity;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.services.s3.api.ObjectReader;
-import io.gantry.control.services.s3.core.BucketCommands;
 import io.gantry.control.services.s3.core.Expiry;
-import io.gantry.control.services.s3.core.S3State;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,12 +20,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.services.resourcegroupstaggingapi.ResourceGroupsTaggingApiClient;
-import software.amazon.awssdk.services.resourcegroupstaggingapi.model.TagResourcesRequest;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
@@ -61,18 +56,6 @@ class S3Test {
 
     private static String get(S3Client client, String key) {
         return client.getObjectAsBytes(r -> r.bucket(BUCKET).key(key)).asUtf8String();
-    }
-
-    private static void fails(int status, String code, ThrowingCallable call) {
-        assertThatThrownBy(call)
-                .isInstanceOfSatisfying(
-                        AwsServiceException.class,
-                        error ->
-                                assertThat(
-                                                error.statusCode()
-                                                        + " "
-                                                        + error.awsErrorDetails().errorCode())
-                                        .isEqualTo(status + " " + code));
     }
 
     private HttpReply http(
@@ -501,62 +484,5 @@ class S3Test {
                                 "copy",
                                 null,
                                 100));
-    }
-
-    @Test
-    void aReservedTagIsRejectedUnlessItIsStoredAlready() {
-        Tag reserved = Tag.builder().key("aws:old").value("1").build();
-        Tag team = Tag.builder().key("team").value("blue").build();
-        var bucket = node.log.state().get(S3State.BUCKETS).get(BUCKET).ref();
-        node.submit(
-                new BucketCommands.Configure(
-                        bucket,
-                        "tagging",
-                        "{\"TagSet\": [{\"Key\": \"aws:old\", \"Value\": \"1\"}]}"));
-        s3.putBucketTagging(r -> r.bucket(BUCKET).tagging(t -> t.tagSet(reserved, team)));
-        assertThat(s3.getBucketTagging(r -> r.bucket(BUCKET)).tagSet())
-                .containsExactly(reserved, team);
-        s3.putBucketTagging(r -> r.bucket(BUCKET).tagging(t -> t.tagSet(team)));
-        fails(
-                400,
-                "InvalidTag",
-                () -> s3.putBucketTagging(r -> r.bucket(BUCKET).tagging(t -> t.tagSet(reserved))));
-
-        put("k", "text");
-        fails(
-                400,
-                "InvalidTag",
-                () ->
-                        s3.putObjectTagging(
-                                r -> r.bucket(BUCKET).key("k").tagging(t -> t.tagSet(reserved))));
-        fails(
-                400,
-                "InvalidTag",
-                () ->
-                        s3.putObject(
-                                r -> r.bucket(BUCKET).key("k").tagging("aws:old=1"),
-                                RequestBody.empty()));
-    }
-
-    @Test
-    void theTaggingApiKeepsAConcurrentChange() {
-        var tagging = node.client(ResourceGroupsTaggingApiClient.builder());
-        var request =
-                TagResourcesRequest.builder()
-                        .resourceARNList("arn:aws:s3:::data")
-                        .tags(Map.of("mine", "1"))
-                        .build();
-        node.log.squeezeIn(
-                new BucketCommands.Configure(
-                        node.log.state().get(S3State.BUCKETS).get(BUCKET).ref(),
-                        "tagging",
-                        "{\"TagSet\":[{\"Key\":\"theirs\",\"Value\":\"2\"}]}"));
-
-        assertThatThrownBy(() -> tagging.tagResources(request))
-                .hasMessageContaining("Status Code: 503");
-        assertThat(tagging.tagResources(request).failedResourcesMap()).isEmpty();
-        assertThat(s3.getBucketTagging(r -> r.bucket(BUCKET)).tagSet())
-                .extracting(tag -> tag.key())
-                .containsExactly("mine", "theirs");
     }
 }
