@@ -178,7 +178,6 @@ public final class HttpServer implements AutoCloseable {
                         // No agent asks for it, and whatever is no socket would pay for it, too.
                         .setPerFrameWebSocketCompressionSupported(false)
                         .setPerMessageWebSocketCompressionSupported(false)
-                        .setHandle100ContinueAutomatically(true)
                         .setIdleTimeout(IDLE_SECONDS)
                         .setIdleTimeoutUnit(TimeUnit.SECONDS);
         SocketAddress address =
@@ -248,6 +247,7 @@ public final class HttpServer implements AutoCloseable {
         } else if (declaredLength(request) > LARGEST_BODY_BYTES) {
             refuseBody(request);
         } else {
+            Responses.requestBody(request);
             collect(request, head);
         }
     }

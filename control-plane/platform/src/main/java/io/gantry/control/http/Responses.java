@@ -8,6 +8,7 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.nio.ByteBuffer;
 import org.slf4j.Logger;
@@ -21,6 +22,15 @@ final class Responses {
 
     static void close(HttpConnection connection) {
         connection.close().onFailure(gone -> log.atDebug().setCause(gone).log("client left"));
+    }
+
+    /** Tells a client that waits for 100 Continue to send its body. */
+    static void requestBody(HttpServerRequest request) {
+        if (request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)
+                && request.version() != HttpVersion.HTTP_1_0
+                && !request.response().headWritten()) {
+            var _ = request.response().writeContinue();
+        }
     }
 
     static void answer(HttpServerRequest request, HttpReply reply) {

@@ -20,6 +20,7 @@ final class StreamedBody extends InputStream {
 
     private final Context context;
     private final HttpServerRequest request;
+    private final boolean empty;
     private final BlockingQueue<Buffer> parts = new LinkedBlockingQueue<>();
     private volatile @Nullable Throwable failure;
     private Buffer part = Buffer.buffer(0);
@@ -28,7 +29,10 @@ final class StreamedBody extends InputStream {
     private long bytesRead;
     private boolean ended;
 
-    /** Pauses a request until the first read. Call it on the request's event loop. */
+    /**
+     * Pauses a request and defers its 100 Continue until the first read, so that a client need not
+     * send an upload that is rejected. Call it on the request's event loop.
+     */
     StreamedBody(Context context, HttpServerRequest request) {
         this.context = context;
         this.request = request;
@@ -40,6 +44,11 @@ final class StreamedBody extends InputStream {
                             failure = cause;
                             parts.add(END);
                         });
+        empty = isConsumed();
+        if (empty) {
+            // The connection stays open, and without this botocore misreads its next response.
+            Responses.requestBody(request);
+        }
     }
 
     /** Whether the client has nothing left to send, so that the connection can be used again. */
@@ -95,6 +104,9 @@ final class StreamedBody extends InputStream {
                 _ -> {
                     if (first) {
                         ConnectionLimiter.exemptBody(request.connection());
+                        if (!empty) {
+                            Responses.requestBody(request);
+                        }
                     }
                     request.fetch(first ? MAX_QUEUED_PARTS : MAX_QUEUED_PARTS / 2);
                 });

@@ -160,6 +160,25 @@ class TransferTest implements TransferEndpoint {
     }
 
     @Test
+    void doesNotAskForTheBodyOfARejectedUpload() throws IOException {
+        send("PUT /other", "expect: 100-continue\r\ncontent-length: 5000000000\r\n", new byte[0]);
+        assertThat(response()).startsWith("HTTP/1.1 403").contains("connection: close");
+    }
+
+    @Test
+    void asksForABodyThatIsReadOrEmpty() throws IOException {
+        String interim = "HTTP/1.1 100 Continue\r\n\r\n";
+        send("PUT /count", "Expect: 100-Continue\r\ncontent-length: 3\r\n", new byte[0]);
+        assertThat(socket.getInputStream().readNBytes(interim.length()))
+                .asString(US_ASCII)
+                .isEqualTo(interim);
+        socket.getOutputStream().write(new byte[3]);
+        assertThat(response()).startsWith("HTTP/1.1 200").endsWith("<3>");
+        send("PUT /other", "expect: 100-continue\r\ncontent-length: 0\r\n", new byte[0]);
+        assertThat(response()).startsWith(interim + "HTTP/1.1 403");
+    }
+
+    @Test
     void stopsDrainingABodyThatIsTooLong() throws IOException {
         send("PUT /other", "content-length: 1000000000\r\n", new byte[0]);
         assertThat(response()).endsWith("<denied>");
