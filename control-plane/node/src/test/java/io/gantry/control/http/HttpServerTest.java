@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class HttpServerTest {
     private static final String NEXT = "GET /fine HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n";
 
-    private final Vertx vertx = Vertx.vertx();
+    private final Vertx vertx = HttpServer.newVertx();
     private final ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
     private static final int PIECE_BYTES = 1 << 20;
     private static final int PIECES = 64;

@@ -8,7 +8,6 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.net.InetAddress;
@@ -84,12 +83,14 @@ public final class ApiPort {
 
     /** A Vert.x whose servers follow this port's rules. */
     public Vertx newVertx() {
-        return TlsTransport.newVertx(
-                new VertxOptions().setEventLoopPoolSize(HttpServer.EVENT_LOOPS),
+        Vertx vertx = HttpServer.newVertx();
+        AcceptHooks.add(
+                vertx,
                 channel -> {
                     channel.attr(PORT).set(this);
                     channel.pipeline().addFirst(TlsDetector.NAME, new TlsDetector(certificates));
                 });
+        return vertx;
     }
 
     /** The addresses of the agents on other machines that are connected without TLS. */

@@ -1,11 +1,13 @@
 package io.gantry.control.http;
 
+import io.gantry.common.wire.HttpReply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -14,8 +16,12 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.impl.tcp.Http1xOrH2CHandler;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -26,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the number of connections and the bytes that they buffer. It counts below the HTTP and
  * WebSocket codecs, because Vert.x does not report partial headers, frames or unsent responses.
+ * {@link StreamLimiter} applies the same limits to the streams of HTTP/2.
  */
 // Netty reports a failed write or close to the pipeline, where Vert.x handles it.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -40,15 +47,21 @@ final class ConnectionLimiter {
     private static final int HEADER_WEIGHT = 32;
 
     /** The objects that hold one chunk or frame, however short it is. */
-    private static final int PART_OVERHEAD_BYTES = 128;
+    static final int PART_OVERHEAD_BYTES = 128;
 
     static final int STREAMED_SLICE_BYTES = 32 << 10;
     private static final AttributeKey<Boolean> STREAMED = AttributeKey.valueOf("streamed");
 
     private final HttpLimits limits;
-    private final BufferBudget<Meter> budget;
+    private final BufferBudget<Holder> budget;
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger webSockets = new AtomicInteger();
+
+    /** A connection or stream that holds bytes of the budget. */
+    interface Holder {
+        /** Ends it; called on any thread. */
+        void evict();
+    }
 
     ConnectionLimiter(HttpLimits limits) {
         this.limits = limits;
@@ -59,41 +72,46 @@ final class ConnectionLimiter {
         return webSockets.get() < limits.maxWebSockets();
     }
 
-    /** Stops counting and timing the body of a connection's current request, which is streamed. */
-    static void exemptBody(HttpConnection connection) {
-        ((ConnectionBase) connection).channel().attr(STREAMED).set(true);
+    /** Stops counting and timing the body of a request, which is streamed. */
+    static void exemptBody(HttpServerRequest request) {
+        if (request.version() == HttpVersion.HTTP_2) {
+            StreamLimiter.exemptBody(request);
+        } else {
+            ((ConnectionBase) request.connection()).channel().attr(STREAMED).set(true);
+        }
     }
 
     /** Meters a new connection, or closes it if there are too many. */
-    void accept(HttpConnection connection) {
-        ChannelHandlerContext vertx = ((ConnectionBase) connection).channelHandlerContext();
-        var meter = new Meter(vertx.channel());
+    void accept(Channel channel) {
         // After TLS, so that it counts and writes plain text.
-        if (vertx.pipeline().get(TlsDetector.NAME) == null) {
-            vertx.pipeline().addFirst(meter);
-        } else {
-            vertx.pipeline().addAfter(TlsDetector.NAME, null, meter);
-        }
-        vertx.pipeline().addBefore(vertx.name(), null, meter.new Messages());
-        if (connections.incrementAndGet() > limits.maxConnections()) {
-            meter.reject(
-                    503,
-                    "ServiceUnavailable",
-                    "The node has too many connections (max-connections).");
-        } else {
-            meter.update();
+        channel.pipeline()
+                .addLast(
+                        new Meter(
+                                channel, connections.incrementAndGet() <= limits.maxConnections()));
+    }
+
+    /** Call it once the protocol of a connection is known. */
+    static void established(HttpConnection connection) {
+        ChannelHandlerContext vertx = ((ConnectionBase) connection).channelHandlerContext();
+        if (vertx.handler() instanceof Http2ConnectionHandler) {
+            vertx.pipeline().get(Meter.class).startHttp2(vertx);
         }
     }
 
     private enum Phase {
         HEADERS,
         BODY,
-        WEB_SOCKET
+        WEB_SOCKET,
+        HTTP_2
     }
 
     /** Counts the bytes of one connection, on its event loop. */
-    private final class Meter extends ChannelDuplexHandler {
+    private final class Meter extends ChannelDuplexHandler implements Holder {
         private final Channel channel;
+        private final boolean admitted;
+        private final Http2Framing framing = new Http2Framing();
+        private @Nullable StreamLimiter streams;
+        private boolean detected;
         private Phase phase = Phase.HEADERS;
 
         /** Starts above zero, so that a connection that sends nothing times out. */
@@ -105,21 +123,58 @@ final class ConnectionLimiter {
         private int headerLines;
         private boolean checkScheduled;
 
-        Meter(Channel channel) {
+        Meter(Channel channel, boolean admitted) {
             this.channel = channel;
+            this.admitted = admitted;
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            context.fireChannelActive();
+            if (admitted) {
+                update();
+            } else {
+                reject(HttpErrors.TOO_MANY_CONNECTIONS);
+            }
+        }
+
+        void startHttp2(ChannelHandlerContext codec) {
+            phase = Phase.HTTP_2;
+            streams = new StreamLimiter(codec, limits, connections, budget);
+        }
+
+        /**
+         * Passes on single bytes until Vert.x has chosen a codec, which then has seen no request
+         * yet.
+         */
+        private void detectProtocol(ChannelHandlerContext context, ByteBuf bytes) {
+            ChannelPipeline pipeline = channel.pipeline();
+            if (pipeline.get(Messages.class) == null) {
+                pipeline.addBefore(pipeline.lastContext().name(), null, new Messages());
+            }
+            while (!detected && bytes.isReadable()) {
+                context.fireChannelRead(bytes.readRetainedSlice(1));
+                detected = pipeline.get(Http1xOrH2CHandler.class) == null;
+            }
+            UpgradeFilter.addTo(pipeline);
         }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             var bytes = (ByteBuf) message;
             try {
+                if (!detected) {
+                    detectProtocol(context, bytes);
+                }
                 while (bytes.isReadable() && channel.isActive()) {
                     int length =
                             Math.min(
                                     bytes.readableBytes(),
                                     phase == Phase.HEADERS
                                             ? HEADER_SLICE_BYTES
-                                            : isStreamed() ? STREAMED_SLICE_BYTES : SLICE_BYTES);
+                                            : isStreamed() || phase == Phase.HTTP_2
+                                                    ? STREAMED_SLICE_BYTES
+                                                    : SLICE_BYTES);
                     if (receivedBytes == 0) {
                         receivingSinceNanos = System.nanoTime();
                     }
@@ -147,9 +202,11 @@ final class ConnectionLimiter {
             }
             if (headerLines > HttpServer.MAX_HEADERS + 1) {
                 reject(
-                        431,
-                        "RequestHeaderSectionTooLarge",
-                        "A request can have at most %d headers.".formatted(HttpServer.MAX_HEADERS));
+                        HttpErrors.reply(
+                                431,
+                                "RequestHeaderSectionTooLarge",
+                                "A request can have at most %d headers."
+                                        .formatted(HttpServer.MAX_HEADERS)));
             }
         }
 
@@ -185,18 +242,13 @@ final class ConnectionLimiter {
         private void charge(long bytes) {
             if (bytes != chargedBytes) {
                 chargedBytes = bytes;
-                budget.update(this, bytes).forEach(Meter::evict);
+                budget.update(this, bytes).forEach(Holder::evict);
             }
         }
 
-        private void evict() {
-            channel.eventLoop()
-                    .execute(
-                            () ->
-                                    reject(
-                                            503,
-                                            "ServiceUnavailable",
-                                            "The node buffers too many requests (request-budget). Please try again."));
+        @Override
+        public void evict() {
+            channel.eventLoop().execute(() -> reject(HttpErrors.EVICTED));
         }
 
         private void check() {
@@ -207,25 +259,26 @@ final class ConnectionLimiter {
             if (receiving
                     && System.nanoTime() - receivingSinceNanos
                             > limits.requestTimeout().toNanos()) {
-                reject(
-                        408,
-                        "RequestTimeoutException",
-                        "The request did not arrive in time (request-timeout).");
+                reject(HttpErrors.TIMED_OUT);
             }
         }
 
         /** Closes the connection, after an error response unless that would corrupt another. */
-        private void reject(int status, String code, String message) {
+        private void reject(HttpReply error) {
             ChannelHandlerContext context = channel.pipeline().context(this);
             if (context == null) {
                 return;
             }
-            if (phase != Phase.WEB_SOCKET && unanswered == (phase == Phase.BODY ? 1 : 0)) {
-                String body = HttpErrors.body(code, message);
+            if (streams != null) {
+                streams.goAway(error);
+            } else if (phase != Phase.WEB_SOCKET
+                    && phase != Phase.HTTP_2
+                    && unanswered == (phase == Phase.BODY ? 1 : 0)) {
+                String body = new String(error.body(), StandardCharsets.US_ASCII);
                 String response =
                         "HTTP/1.1 %s\r\nconnection: close\r\ncontent-type: %s\r\ncontent-length: %d\r\n\r\n%s"
                                 .formatted(
-                                        HttpResponseStatus.valueOf(status),
+                                        HttpResponseStatus.valueOf(error.status()),
                                         HttpErrors.CONTENT_TYPE,
                                         body.length(),
                                         body);
@@ -251,6 +304,8 @@ final class ConnectionLimiter {
                     endMessage();
                 } else if (message instanceof WebSocketFrame frame) {
                     read(frame);
+                } else if (message instanceof ByteBuf frames && phase != Phase.WEB_SOCKET) {
+                    read(frames);
                 }
                 context.fireChannelRead(message);
             }
@@ -265,6 +320,16 @@ final class ConnectionLimiter {
                 if (!fragmented) {
                     endMessage();
                 }
+            }
+
+            /** Only HTTP/2 is still undecoded here. */
+            private void read(ByteBuf frames) {
+                phase = Phase.HTTP_2;
+                if (framing.scan(frames)) {
+                    endMessage();
+                    receivingSinceNanos = System.nanoTime();
+                }
+                receivedBytes = framing.unfinishedBytes();
             }
 
             private void endMessage() {

@@ -8,10 +8,26 @@ import java.util.Map;
 final class HttpErrors {
     static final String CONTENT_TYPE = "application/x-amz-json-1.1";
 
+    static final HttpReply TOO_MANY_CONNECTIONS =
+            reply(
+                    503,
+                    "ServiceUnavailable",
+                    "The node has too many connections (max-connections).");
+    static final HttpReply EVICTED =
+            reply(
+                    503,
+                    "ServiceUnavailable",
+                    "The node buffers too many requests (request-budget). Please try again.");
+    static final HttpReply TIMED_OUT =
+            reply(
+                    408,
+                    "RequestTimeoutException",
+                    "The request did not arrive in time (request-timeout).");
+
     private HttpErrors() {}
 
     /** Both arguments are ASCII constants that need no escaping. */
-    static String body(String code, String message) {
+    private static String body(String code, String message) {
         return "{\"__type\":\"" + code + "\",\"message\":\"" + message + "\"}";
     }
 

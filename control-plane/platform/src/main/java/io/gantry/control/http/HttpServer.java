@@ -10,11 +10,14 @@ import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -46,6 +49,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int LARGEST_HEADERS_BYTES = 32 << 10;
     private static final int LONGEST_LINE_BYTES = 16 << 10;
     static final int MAX_HEADERS = 100;
+    private static final int MAX_RESETS_PER_SECOND = 1_000;
     private static final int IDLE_SECONDS = 180;
 
     /** As long as the slowest request may take. */
@@ -166,10 +170,20 @@ public final class HttpServer implements AutoCloseable {
         this.upgrades = Map.copyOf(upgrades);
         this.operators = operators;
         this.virtualThreads = virtualThreads;
+        AcceptHooks.add(vertx, connections::accept);
         var options =
                 new HttpServerOptions()
-                        // The limiter counts one request at a time on each connection.
-                        .setHttp2ClearTextEnabled(false)
+                        .setInitialSettings(
+                                new Http2Settings()
+                                        .setMaxConcurrentStreams(limits.maxConnections())
+                                        .setMaxHeaderListSize(
+                                                LARGEST_HEADERS_BYTES + LONGEST_LINE_BYTES))
+                        // Each stream has its own window, so a paused one must not block the
+                        // others.
+                        .setHttp2ConnectionWindowSize(1 << 30)
+                        .setHttp2RstFloodMaxRstFramePerWindow(MAX_RESETS_PER_SECOND)
+                        .setHttp2RstFloodWindowDuration(1)
+                        .setHttp2RstFloodWindowDurationTimeUnit(TimeUnit.SECONDS)
                         .setMaxHeaderSize(LARGEST_HEADERS_BYTES)
                         .setMaxChunkSize(ConnectionLimiter.STREAMED_SLICE_BYTES)
                         .setMaxInitialLineLength(LONGEST_LINE_BYTES)
@@ -194,6 +208,11 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
+    /** Creates the Vert.x that one server needs. */
+    public static Vertx newVertx() {
+        return AcceptHooks.newVertx(new VertxOptions().setEventLoopPoolSize(EVENT_LOOPS));
+    }
+
     public int port() {
         return servers.element().actualPort();
     }
@@ -201,13 +220,16 @@ public final class HttpServer implements AutoCloseable {
     private Future<?> listen(HttpServerOptions options, SocketAddress address) {
         var server =
                 vertx.createHttpServer(options)
-                        .connectionHandler(connections::accept)
+                        .connectionHandler(ConnectionLimiter::established)
                         .requestHandler(this::handle);
         servers.add(server);
         return server.listen(address);
     }
 
     private void handle(HttpServerRequest request) {
+        if (!StreamLimiter.admit(request)) {
+            return;
+        }
         HttpReply rejection = ApiPort.rejection(request);
         if (rejection != null) {
             reject(request, rejection);
@@ -332,14 +354,14 @@ public final class HttpServer implements AutoCloseable {
         if (requests.reserve(whole)) {
             answer(request, () -> requests.handle(whole, page::reply));
         } else {
-            Responses.write(request.response(), RequestBudget.EXHAUSTED);
+            Responses.write(request, RequestBudget.EXHAUSTED);
         }
     }
 
     /** A stream outlives the request's share of the budget. */
     private void answerSite(HttpServerRequest request, HttpRequest whole, Site site) {
         if (!requests.reserve(whole)) {
-            Responses.write(request.response(), RequestBudget.EXHAUSTED);
+            Responses.write(request, RequestBudget.EXHAUSTED);
             return;
         }
         send(
@@ -372,7 +394,7 @@ public final class HttpServer implements AutoCloseable {
 
     private void reject(HttpServerRequest request, HttpReply reply) {
         RequestDrain.start(vertx, request);
-        Responses.write(request.response(), reply);
+        Responses.write(request, reply);
     }
 
     /** A request as the wire layer sees it; usable after the request has ended. */
@@ -386,6 +408,10 @@ public final class HttpServer implements AutoCloseable {
                                         name.toLowerCase(Locale.ROOT),
                                         value,
                                         (first, next) -> first + ',' + next));
+        if (request.version() == HttpVersion.HTTP_2 && request.authority() != null) {
+            // Signatures cover it under this name.
+            headers.putIfAbsent("host", request.authority().toString());
+        }
         headers.put(HttpRequest.SCHEME, request.isSSL() ? "https" : "http");
         String path = request.path() == null ? "/" : request.path();
         SocketAddress sender = request.remoteAddress();
@@ -433,7 +459,7 @@ public final class HttpServer implements AutoCloseable {
                                         download.reply()
                                                 .headers()
                                                 .forEach(request.response()::putHeader));
-                        new StreamedReply(context, request.response())
+                        new StreamedReply(context, request)
                                 .send(download.reply().contentType(), content);
                     }
                 });

@@ -4,8 +4,9 @@ import io.gantry.common.wire.HttpReply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.vertx.core.http.HttpConnection;
+import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
@@ -20,8 +21,24 @@ final class Responses {
 
     private Responses() {}
 
-    static void close(HttpConnection connection) {
-        connection.close().onFailure(gone -> log.atDebug().setCause(gone).log("client left"));
+    /** Ends an exchange that was answered: closes its HTTP/2 stream, or else its connection. */
+    static void close(HttpServerRequest request) {
+        close(request, Http2Error.NO_ERROR);
+    }
+
+    private static void close(HttpServerRequest request, Http2Error error) {
+        if (request.version() == HttpVersion.HTTP_2) {
+            StreamLimiter.reset(request, error);
+        } else {
+            request.connection()
+                    .close()
+                    .onFailure(gone -> log.atDebug().setCause(gone).log("client left"));
+        }
+    }
+
+    /** Ends an exchange whose response is missing or incomplete. */
+    static void abort(HttpServerRequest request) {
+        close(request, Http2Error.INTERNAL_ERROR);
     }
 
     /** Tells a client that waits for 100 Continue to send its body. */
@@ -35,13 +52,14 @@ final class Responses {
 
     static void answer(HttpServerRequest request, HttpReply reply) {
         if (reply.isNone()) {
-            close(request.connection());
+            abort(request);
         } else {
-            write(request.response(), reply);
+            write(request, reply);
         }
     }
 
-    static void write(HttpServerResponse response, HttpReply reply) {
+    static void write(HttpServerRequest request, HttpReply reply) {
+        HttpServerResponse response = request.response();
         if (response.closed() || response.ended()) {
             return;
         }
@@ -50,8 +68,18 @@ final class Responses {
         // Clients correct their clocks by it.
         response.putHeader(HttpHeaders.DATE, DateHeader.now());
         reply.headers().forEach(response::putHeader);
-        ByteBuf body = body(reply);
-        response.end(BufferInternal.buffer(body))
+        if (request.version() == HttpVersion.HTTP_2 && request.method().equals(HttpMethod.HEAD)) {
+            // Vert.x omits the body only in HTTP/1.
+            var _ = response.end();
+            return;
+        }
+        // A reset fails a stream's write while frames of it are still queued, so it cannot use a
+        // pooled buffer.
+        ByteBuf body =
+                request.version() == HttpVersion.HTTP_2
+                        ? Unpooled.wrappedBuffer(reply.body())
+                        : body(reply);
+        StreamLimiter.sending(request, reply.length(), response.end(BufferInternal.buffer(body)))
                 .onComplete(done -> body.release())
                 .onFailure(gone -> log.atDebug().setCause(gone).log("client left"));
     }

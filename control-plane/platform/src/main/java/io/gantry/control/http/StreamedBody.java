@@ -3,6 +3,7 @@ package io.gantry.control.http;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -54,7 +55,8 @@ final class StreamedBody extends InputStream {
     /** Whether the client has nothing left to send, so that the connection can be used again. */
     boolean isConsumed() {
         return ended
-                || (!request.headers().contains("transfer-encoding")
+                || (request.version() != HttpVersion.HTTP_2
+                        && !request.headers().contains("transfer-encoding")
                         && bytesRead >= HttpServer.declaredLength(request));
     }
 
@@ -102,8 +104,11 @@ final class StreamedBody extends InputStream {
     private void demand(boolean first) {
         context.runOnContext(
                 _ -> {
+                    if (request.isEnded()) {
+                        return;
+                    }
                     if (first) {
-                        ConnectionLimiter.exemptBody(request.connection());
+                        ConnectionLimiter.exemptBody(request);
                         if (!empty) {
                             Responses.requestBody(request);
                         }

@@ -4,6 +4,7 @@ import io.gantry.control.operator.OperatorDownload.Content;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,11 +27,13 @@ final class StreamedReply {
     private static final long PATIENCE_SECONDS = 60;
 
     private final Context context;
+    private final HttpServerRequest request;
     private final HttpServerResponse response;
 
-    StreamedReply(Context context, HttpServerResponse response) {
+    StreamedReply(Context context, HttpServerRequest request) {
         this.context = context;
-        this.response = response;
+        this.request = request;
+        this.response = request.response();
     }
 
     void send(String contentType, Content content) {
@@ -43,7 +46,7 @@ final class StreamedReply {
             log.atLevel(content.isEndless() ? Level.DEBUG : Level.WARN)
                     .setCause(failed)
                     .log("an answer was not sent to its end");
-            context.runOnContext(go -> response.reset());
+            context.runOnContext(go -> Responses.abort(request));
         }
     }
 
@@ -90,7 +93,7 @@ final class StreamedReply {
         public void write(byte[] bytes, int from, int length) throws IOException {
             if (length > 0) {
                 Buffer piece = Buffer.buffer(length).appendBytes(bytes, from, length);
-                await(() -> response.write(piece));
+                await(() -> StreamLimiter.sending(request, length, response.write(piece)));
             }
         }
     }

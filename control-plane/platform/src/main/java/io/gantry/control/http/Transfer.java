@@ -38,7 +38,7 @@ final class Transfer implements Runnable {
         this.head = head;
         this.endpoint = endpoint;
         this.body = new StreamedBody(context, request);
-        this.response = new StreamedReply(context, request.response());
+        this.response = new StreamedReply(context, request);
     }
 
     @Override
@@ -59,7 +59,7 @@ final class Transfer implements Runnable {
                                     : Level.WARN)
                     .setCause(failed)
                     .log("a transfer did not complete");
-            context.runOnContext(_ -> request.response().reset());
+            context.runOnContext(_ -> Responses.abort(request));
         }
     }
 
@@ -104,10 +104,12 @@ final class Transfer implements Runnable {
         boolean consumed = body.isConsumed();
         response.await(
                 () -> {
-                    if (!consumed && !request.isEnded()) {
-                        RequestDrain.start(context.owner(), request);
+                    if (!request.isEnded()) {
+                        if (!consumed) {
+                            RequestDrain.start(context.owner(), request);
+                        }
+                        request.resume();
                     }
-                    request.resume();
                     request.response()
                             .setStatusCode(reply.status())
                             .putHeader(HttpHeaders.DATE, DateHeader.now())

@@ -32,7 +32,7 @@ class HttpLimitsTest {
             "GET /socket HTTP/1.1\r\nhost: x\r\nconnection: upgrade\r\nupgrade: websocket\r\n"
                     + "sec-websocket-version: 13\r\nsec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n";
 
-    private final Vertx vertx = Vertx.vertx();
+    private final Vertx vertx = HttpServer.newVertx();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final List<Socket> sockets = new ArrayList<>();
     private HttpServer server;

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TransferTest implements TransferEndpoint {
-    private final Vertx vertx = Vertx.vertx();
+    private final Vertx vertx = HttpServer.newVertx();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final CompletableFuture<IOException> readFailure = new CompletableFuture<>();
     private final HttpServer server =

@@ -46,7 +46,7 @@ final class FaultyNode implements AutoCloseable {
     /** How long requests were told to wait, in milliseconds; none of them does. */
     final Queue<Long> pauses = new ConcurrentLinkedQueue<>();
 
-    private final Vertx vertx = Vertx.vertx();
+    private final Vertx vertx = HttpServer.newVertx();
     private final ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
     private final HttpServer http;
 

@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.ecs.EcsClient;
 
 /** The API of a node on a socket, signatures verified; nobody leads and no agent is served. */
 final class ServedNode implements AutoCloseable {
-    private final Vertx vertx = Vertx.vertx();
+    private final Vertx vertx = HttpServer.newVertx();
     private final ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
     private final InstallationIdentity realm;
     private final HttpServer http;

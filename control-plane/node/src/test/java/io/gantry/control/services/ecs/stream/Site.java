@@ -66,7 +66,7 @@ final class Site implements AutoCloseable {
     final Map<String, String> neighbours = new ConcurrentHashMap<>();
 
     private final AtomicLong passedNanos = new AtomicLong();
-    private final Vertx vertx = Vertx.vertx();
+    private final Vertx vertx = HttpServer.newVertx();
     private final ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
     private final WebSocketClient sockets =
             vertx.createWebSocketClient(new WebSocketClientOptions().setMaxConnections(100));

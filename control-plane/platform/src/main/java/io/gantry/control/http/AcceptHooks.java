@@ -9,25 +9,31 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.impl.transports.TransportInternal;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.TcpConfig;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Sees each accepted connection before Vert.x does. A server of Vert.x speaks either TLS or plain
- * HTTP, and has no other hook that runs before the first byte is read.
+ * Sees each accepted connection before Vert.x does. Vert.x has no other hook that runs before the
+ * first byte is read, which TLS detection and the connection limits need.
  */
-final class TlsTransport extends NioTransport {
-    private final Consumer<Channel> accepted;
+final class AcceptHooks extends NioTransport {
+    private final List<Consumer<Channel>> hooks = new CopyOnWriteArrayList<>();
 
-    private TlsTransport(Consumer<Channel> accepted) {
-        this.accepted = accepted;
-    }
+    private AcceptHooks() {}
 
-    static Vertx newVertx(VertxOptions options, Consumer<Channel> accepted) {
+    static Vertx newVertx(VertxOptions options) {
         return Vertx.builder()
                 .with(options)
-                .withTransport(new TransportInternal("nio", true, null, new TlsTransport(accepted)))
+                .withTransport(new TransportInternal("nio", true, null, new AcceptHooks()))
                 .build();
+    }
+
+    /** Adds a hook to a Vert.x that {@link #newVertx} made. */
+    static void add(Vertx vertx, Consumer<Channel> hook) {
+        ((AcceptHooks) ((VertxInternal) vertx).transport()).hooks.add(hook);
     }
 
     @Override
@@ -40,7 +46,7 @@ final class TlsTransport extends NioTransport {
     private final class Acceptor extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object child) {
-            accepted.accept((Channel) child);
+            hooks.forEach(hook -> hook.accept((Channel) child));
             context.fireChannelRead(child);
         }
     }
