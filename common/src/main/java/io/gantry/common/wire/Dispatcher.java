@@ -147,7 +147,8 @@ public final class Dispatcher {
         S3Routes routes = Objects.requireNonNull(s3);
         var exchange =
                 new Exchange(
-                        request.with(document), new S3Protocol(http -> routes.call(request, http)));
+                        request.with(document),
+                        new S3Protocol(request, http -> routes.call(request, http)));
         exchange.identity = caller;
         return exchange.answer();
     }
@@ -157,6 +158,7 @@ public final class Dispatcher {
         return new Exchange(
                         head,
                         new S3Protocol(
+                                null,
                                 _ -> {
                                     throw cause;
                                 }))

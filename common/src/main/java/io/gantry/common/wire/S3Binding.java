@@ -108,7 +108,8 @@ public final class S3Binding {
         } catch (DateTimeParseException malformed) {
             return null; // HTTP ignores a date that is not valid.
         } catch (WireException malformed) {
-            throw S3Errors.of(400, "InvalidArgument", member.name() + ": " + malformed.text());
+            throw S3Errors.invalidArgument(
+                    member.name(), text, member.name() + ": " + malformed.text());
         }
     }
 

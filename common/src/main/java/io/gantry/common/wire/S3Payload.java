@@ -62,8 +62,10 @@ public final class S3Payload extends BulkInputStream {
         String md5 = request.header("content-md5");
         if (md5 != null) {
             if (S3Checksum.MD5.decode(md5) == null) {
-                throw S3Errors.of(
-                        400, "InvalidDigest", "The Content-MD5 you specified was invalid.");
+                throw S3Errors.with(
+                        S3Errors.of(
+                                400, "InvalidDigest", "The Content-MD5 you specified was invalid."),
+                        Map.of("Content-MD5", md5));
             }
             payload.expect(S3Checksum.MD5, "Content-MD5", () -> md5);
         }
@@ -76,9 +78,9 @@ public final class S3Payload extends BulkInputStream {
 
     private void expectSha256(String hex) {
         if (!Claim.isSignature(hex.toLowerCase(Locale.ROOT))) {
-            throw S3Errors.of(
-                    400,
-                    "InvalidArgument",
+            throw S3Errors.invalidArgument(
+                    CONTENT_SHA256,
+                    hex,
                     "x-amz-content-sha256 must be UNSIGNED-PAYLOAD, a supported STREAMING value or a SHA-256.");
         }
         compute(S3Checksum.SHA256);
@@ -86,10 +88,16 @@ public final class S3Payload extends BulkInputStream {
                 () -> {
                     if (!Arrays.equals(
                             results.get(S3Checksum.SHA256), HexFormat.of().parseHex(hex))) {
-                        throw S3Errors.of(
-                                400,
-                                "XAmzContentSHA256Mismatch",
-                                "The provided 'x-amz-content-sha256' header does not match what was computed.");
+                        throw S3Errors.with(
+                                S3Errors.of(
+                                        400,
+                                        "XAmzContentSHA256Mismatch",
+                                        "The provided 'x-amz-content-sha256' header does not match what was computed."),
+                                Map.of(
+                                        "ClientComputedContentSHA256",
+                                        hex,
+                                        "S3ComputedContentSHA256",
+                                        HexFormat.of().formatHex(results.get(S3Checksum.SHA256))));
                     }
                 });
     }
@@ -151,12 +159,18 @@ public final class S3Payload extends BulkInputStream {
                                 "Value for " + algorithm.header() + " is missing or invalid.");
                     }
                     if (!Arrays.equals(expected, results.get(algorithm))) {
-                        throw S3Errors.of(
-                                400,
-                                "BadDigest",
-                                "The "
-                                        + label
-                                        + " you specified did not match the calculated checksum.");
+                        throw S3Errors.with(
+                                S3Errors.of(
+                                        400,
+                                        "BadDigest",
+                                        "The "
+                                                + label
+                                                + " you specified did not match the calculated checksum."),
+                                Map.of(
+                                        "ExpectedDigest",
+                                        Base64.getEncoder().encodeToString(expected),
+                                        "CalculatedDigest",
+                                        checksum(algorithm)));
                     }
                 });
     }
@@ -199,10 +213,12 @@ public final class S3Payload extends BulkInputStream {
 
     private static void validateSize(long bytes) {
         if (bytes > MAX_BYTES) {
-            throw S3Errors.of(
-                    400,
-                    "EntityTooLarge",
-                    "One request can store at most 5 GiB. Use a multipart upload.");
+            throw S3Errors.with(
+                    S3Errors.of(
+                            400,
+                            "EntityTooLarge",
+                            "One request can store at most 5 GiB. Use a multipart upload."),
+                    Map.of("ProposedSize", bytes, "MaxSizeAllowed", MAX_BYTES));
         }
     }
 }

@@ -10,9 +10,11 @@ import software.amazon.awssdk.core.SdkPojo;
 /**
  * S3's variant of restXml, for one request.
  *
+ * @param target null if the request failed outside its operation
  * @param router finds the operation, or throws why the request was rejected
  */
-record S3Protocol(Function<HttpRequest, Call> router) implements Protocol {
+record S3Protocol(@Nullable S3Request target, Function<HttpRequest, Call> router)
+        implements Protocol {
     private static final String XML = "application/xml";
     private static final String REQUEST_ID = "x-amz-request-id";
     private static final Pattern NO_CONTENT =
@@ -55,9 +57,9 @@ record S3Protocol(Function<HttpRequest, Call> router) implements Protocol {
         (wrapped ? xml.open("ErrorResponse") : xml)
                 .open("Error")
                 .element("Code", CODES.getOrDefault(failure.queryCode(), failure.queryCode()))
-                .element("Message", Objects.requireNonNullElse(failure.message(), ""))
-                .element("RequestId", requestId)
-                .close("Error");
+                .element("Message", Objects.requireNonNullElse(failure.message(), ""));
+        S3Errors.fields(failure, wrapped ? null : target).forEach(xml::element);
+        xml.element("RequestId", requestId).close("Error");
         byte[] body = (wrapped ? xml.close("ErrorResponse") : xml).bytes();
         return new HttpReply(
                 failure.queryStatus(),

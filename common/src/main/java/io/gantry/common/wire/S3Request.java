@@ -143,11 +143,15 @@ public final class S3Request {
                 head.secure());
     }
 
-    String bucket() {
+    String method() {
+        return head.method();
+    }
+
+    public String bucket() {
         return bucket;
     }
 
-    String key() {
+    public String key() {
         return key;
     }
 

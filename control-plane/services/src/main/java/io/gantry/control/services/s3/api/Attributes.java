@@ -72,10 +72,9 @@ final class Attributes {
         Errors.requireArgument(
                 lowerCase.keySet().stream().allMatch(HEADER_NAME.asMatchPredicate()),
                 "A metadata key is not a valid header name.");
-        Errors.require(
-                size(lowerCase) <= MAX_METADATA_BYTES && size(members) <= MAX_HEADER_BYTES,
-                "MetadataTooLarge",
-                "Your metadata headers exceed the maximum allowed metadata size");
+        String tooLarge = "Your metadata headers exceed the maximum allowed metadata size";
+        Errors.requireSize(size(lowerCase), MAX_METADATA_BYTES, "MetadataTooLarge", tooLarge);
+        Errors.requireSize(size(members), MAX_HEADER_BYTES, "MetadataTooLarge", tooLarge);
 
         Map<String, String> tags =
                 TaggingApi.RULES.validate(TaggingApi.requested(request).entrySet());

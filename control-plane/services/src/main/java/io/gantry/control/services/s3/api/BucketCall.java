@@ -51,7 +51,7 @@ record BucketCall(
             if (!caller.identity().equals(Identity.ANONYMOUS)) {
                 access.require(caller, root, null, needed);
             }
-            throw Errors.of(S3State.NO_BUCKET);
+            throw Errors.of(S3State.NO_BUCKET, Map.of("BucketName", name));
         }
         return new BucketCall(node, caller, access, root, bucket);
     }
@@ -105,14 +105,18 @@ record BucketCall(
             Transfer.current().header("x-amz-version-id", version.versionId());
         }
         throw versionId == null
-                ? Errors.of(S3State.NO_KEY)
+                ? Errors.of(S3State.NO_KEY, Map.of("Key", key))
                 : version == null
-                        ? AwsErrors.of(
-                                404, "NoSuchVersion", "The specified version does not exist.")
-                        : AwsErrors.of(
+                        ? Errors.of(
+                                404,
+                                "NoSuchVersion",
+                                "The specified version does not exist.",
+                                Map.of("Key", key, "VersionId", versionId))
+                        : Errors.of(
                                 405,
                                 "MethodNotAllowed",
-                                "The specified version is a delete marker.");
+                                "The specified version is a delete marker.",
+                                Map.of("ResourceType", "DeleteMarker"));
     }
 
     /** The id that responses tell: none if the bucket never had versioning. */

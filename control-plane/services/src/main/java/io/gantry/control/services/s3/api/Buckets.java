@@ -109,7 +109,8 @@ final class Buckets {
         Errors.require(
                 AccountRegion.isRegion(region),
                 "InvalidLocationConstraint",
-                "The specified location-constraint is not valid");
+                "The specified location-constraint is not valid",
+                Map.of("LocationConstraint", region));
 
         var settings = new HashMap<String, String>();
         settings.put(

@@ -1,8 +1,8 @@
 package io.gantry.control.services.s3.api;
 
+import io.gantry.common.wire.S3Errors;
 import io.gantry.common.wire.S3Payload;
 import io.gantry.common.wire.S3Request;
-import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.services.s3.core.ObjectData;
 import io.gantry.control.services.s3.core.ObjectRow;
@@ -30,8 +30,9 @@ record CopySource(BucketCall call, ObjectRow version, @Nullable String requested
             versionId = header.group(2);
         }
         if (bucket == null || key.isEmpty()) {
-            throw AwsErrors.of(
-                    "InvalidArgument",
+            throw S3Errors.invalidArgument(
+                    "x-amz-copy-source",
+                    Objects.toString(bucket, ""),
                     "Copy Source must mention the source bucket and key: sourcebucket/sourcekey");
         }
         Permission needed = BucketCall.permission("s3:GetObject", bucket, key, versionId);
@@ -47,7 +48,13 @@ record CopySource(BucketCall call, ObjectRow version, @Nullable String requested
         call.requireOwner(Members.text(request, "ExpectedSourceBucketOwner"));
         ObjectRow version = call.object(key, versionId);
         if (!ObjectReads.isModified(version, request, "CopySource")) {
-            throw Errors.of(S3State.PRECONDITION_FAILED);
+            throw Errors.of(
+                    S3State.PRECONDITION_FAILED,
+                    Map.of(
+                            "Condition",
+                            Members.text(request, "CopySourceIfNoneMatch") != null
+                                    ? "x-amz-copy-source-If-None-Match"
+                                    : "x-amz-copy-source-If-Modified-Since"));
         }
         return new CopySource(call, version, versionId);
     }
@@ -81,8 +88,9 @@ record CopySource(BucketCall call, ObjectRow version, @Nullable String requested
         ObjectRange range =
                 header == null ? ObjectRange.whole(data()) : ObjectRange.parse(data(), header);
         if (range == null) {
-            throw AwsErrors.of(
-                    "InvalidArgument",
+            throw S3Errors.invalidArgument(
+                    "x-amz-copy-source-range",
+                    String.valueOf(header),
                     "The x-amz-copy-source-range value must be of the form bytes=first-last");
         }
         Errors.require(

@@ -1,9 +1,11 @@
 package io.gantry.control.services.s3.api;
 
+import io.gantry.common.wire.S3Errors;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.content.StoreException;
 import io.gantry.control.kernel.state.Reply;
 import java.io.IOException;
+import java.util.Map;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** Creates S3's errors with their HTTP status. */
@@ -21,6 +23,14 @@ final class Errors {
                             code.startsWith("NoSuch") ? 404 : code.startsWith("Bucket") ? 409 : 400;
                 };
         return AwsErrors.of(status, code, rejected.message());
+    }
+
+    static AwsServiceException of(Reply.Rejected rejected, Map<String, ?> fields) {
+        return S3Errors.with(of(rejected), fields);
+    }
+
+    static AwsServiceException of(int status, String code, String message, Map<String, ?> fields) {
+        return S3Errors.with(AwsErrors.of(status, code, message), fields);
     }
 
     static AwsServiceException of(IOException failure) {
@@ -42,6 +52,22 @@ final class Errors {
     static void require(boolean condition, String code, String message) {
         if (!condition) {
             throw AwsErrors.of(code, message);
+        }
+    }
+
+    static void require(boolean condition, String code, String message, Map<String, ?> fields) {
+        if (!condition) {
+            throw of(400, code, message, fields);
+        }
+    }
+
+    static void requireSize(int size, int max, String code, String message) {
+        require(size <= max, code, message, Map.of("Size", size, "MaxSizeAllowed", max));
+    }
+
+    static void requireArgument(boolean condition, String name, Object value, String message) {
+        if (!condition) {
+            throw S3Errors.invalidArgument(name, value, message);
         }
     }
 

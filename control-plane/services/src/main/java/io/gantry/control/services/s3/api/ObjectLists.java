@@ -1,7 +1,7 @@
 package io.gantry.control.services.s3.api;
 
+import io.gantry.common.wire.S3Errors;
 import io.gantry.common.wire.S3Request;
-import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.services.s3.core.Listing;
 import io.gantry.control.services.s3.core.ObjectData;
 import io.gantry.control.services.s3.core.ObjectKey;
@@ -117,10 +117,11 @@ final class ObjectLists {
         try {
             byte[] bytes = Base64.getUrlDecoder().decode(token.split("\\.", 2)[0]);
             var key = new String(bytes, StandardCharsets.UTF_8);
-            Errors.requireArgument(tokenOf(key).equals(token), incorrect);
+            Errors.requireArgument(
+                    tokenOf(key).equals(token), "continuation-token", token, incorrect);
             return key;
         } catch (IllegalArgumentException malformed) {
-            throw AwsErrors.of("InvalidArgument", incorrect);
+            throw S3Errors.invalidArgument("continuation-token", token, incorrect);
         }
     }
 
@@ -135,6 +136,8 @@ final class ObjectLists {
         String id = Objects.toString(list.versionIdMarker(), "");
         Errors.requireArgument(
                 id.isEmpty() || !key.isEmpty(),
+                "version-id-marker",
+                id,
                 "A version-id marker cannot be specified without a key marker.");
         ObjectRow marker = ObjectRow.find(call.state(), bucket, key, id);
         // A client that empties the bucket has deleted the marker's version, and all before it.

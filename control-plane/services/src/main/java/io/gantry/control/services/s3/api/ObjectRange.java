@@ -1,6 +1,5 @@
 package io.gantry.control.services.s3.api;
 
-import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.content.ContentStore;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.services.s3.core.ObjectData;
@@ -9,10 +8,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** Consecutive bytes of an object. */
 record ObjectRange(ObjectData data, long offset, long length) {
@@ -40,15 +41,26 @@ record ObjectRange(ObjectData data, long offset, long length) {
         }
         if (first >= size) {
             Transfer.current().header("Content-Range", "bytes */" + size);
-            throw AwsErrors.of(416, "InvalidRange", "The requested range is not satisfiable");
+            throw unsatisfiable(data, range.group());
         }
         return new ObjectRange(data, first, Math.min(last, size - 1) - first + 1);
     }
 
+    private static AwsServiceException unsatisfiable(ObjectData data, String header) {
+        return Errors.of(
+                416,
+                "InvalidRange",
+                "The requested range is not satisfiable",
+                Map.of("RangeRequested", header, "ActualObjectSize", data.size()));
+    }
+
     static ObjectRange part(ObjectData data, int number) {
         if (number < 1 || number > data.parts().size()) {
-            throw AwsErrors.of(
-                    416, "InvalidPartNumber", "The requested partnumber is not satisfiable");
+            throw Errors.of(
+                    416,
+                    "InvalidPartNumber",
+                    "The requested partnumber is not satisfiable",
+                    Map.of("PartNumberRequested", number, "ActualPartCount", data.parts().size()));
         }
         return new ObjectRange(
                 data,

@@ -8,6 +8,7 @@ import io.gantry.control.services.s3.core.ObjectRow;
 import io.gantry.control.services.s3.core.S3State;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -115,7 +116,12 @@ final class ObjectReads {
                 : request.getValueForField(prefix + "IfUnmodifiedSince", Instant.class)
                         .filter(version.modified()::isAfter)
                         .isPresent()) {
-            throw Errors.of(S3State.PRECONDITION_FAILED);
+            throw Errors.of(
+                    S3State.PRECONDITION_FAILED,
+                    Map.of(
+                            "Condition",
+                            (prefix.isEmpty() ? "" : "x-amz-copy-source-")
+                                    + (ifMatch != null ? "If-Match" : "If-Unmodified-Since")));
         }
         String ifNoneMatch = Members.text(request, prefix + "IfNoneMatch");
         return ifNoneMatch != null

@@ -215,8 +215,9 @@ public final class S3Operations {
     }
 
     static void validateKey(String key) {
-        Errors.require(
-                key.getBytes(StandardCharsets.UTF_8).length <= MAX_KEY_BYTES,
+        Errors.requireSize(
+                key.getBytes(StandardCharsets.UTF_8).length,
+                MAX_KEY_BYTES,
                 "KeyTooLongError",
                 "Your key is too long");
     }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
@@ -105,16 +106,32 @@ final class UploadCompletion {
                             .get(S3State.PARTS)
                             .get(new Upload.PartKey(upload.position(), number));
             if (part == null || !isListedAs(part.data(), each)) {
-                throw Errors.of(S3State.INVALID_PART);
+                throw Errors.of(
+                        S3State.INVALID_PART,
+                        Map.of(
+                                "PartNumber",
+                                number,
+                                "ETag",
+                                Objects.toString(each.eTag(), "").replace("\"", "")));
             }
             parts.add(part.data());
         }
-        Errors.require(
-                parts.stream()
-                        .limit(parts.size() - 1L)
-                        .allMatch(part -> part.size() >= MIN_PART_BYTES),
-                "EntityTooSmall",
-                "Each part but the last must have at least 5 MiB.");
+        for (int i = 0; i < parts.size() - 1; i++) {
+            ObjectData part = parts.get(i);
+            Errors.require(
+                    part.size() >= MIN_PART_BYTES,
+                    "EntityTooSmall",
+                    "Each part but the last must have at least 5 MiB.",
+                    Map.of(
+                            "ProposedSize",
+                            part.size(),
+                            "MinSizeAllowed",
+                            MIN_PART_BYTES,
+                            "PartNumber",
+                            listed.get(i).partNumber(),
+                            "ETag",
+                            part.etag()));
+        }
         return parts;
     }
 

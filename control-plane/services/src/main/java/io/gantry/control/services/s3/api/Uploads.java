@@ -146,6 +146,8 @@ final class Uploads {
             BucketCall call, Upload upload, int number, S3Payload payload) {
         Errors.requireArgument(
                 number >= 1 && number <= MAX_PARTS,
+                "partNumber",
+                number,
                 "Part number must be an integer between 1 and 10000, inclusive");
         S3Checksum declared = payload.declaredAlgorithm();
         S3Checksum algorithm =

@@ -1,0 +1,99 @@
+package io.gantry.control.services.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.gantry.control.TestNode;
+import java.time.Instant;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+
+class S3ErrorFieldsTest {
+    private static final String BUCKET = "data";
+    private static final RequestBody BODY = RequestBody.fromString("12345");
+
+    private final S3Client s3 = new TestNode().client(S3Client.builder());
+
+    S3ErrorFieldsTest() {
+        s3.createBucket(r -> r.bucket(BUCKET));
+        s3.putObject(r -> r.bucket(BUCKET).key("k"), BODY);
+    }
+
+    private static void names(ThrowingCallable call, String... elements) {
+        assertThat(
+                        catchThrowableOfType(AwsServiceException.class, call)
+                                .awsErrorDetails()
+                                .rawResponse()
+                                .asUtf8String())
+                .contains(elements);
+    }
+
+    private void copyFrom(String bucket, String key) {
+        s3.copyObject(
+                r ->
+                        r.sourceBucket(bucket)
+                                .sourceKey(key)
+                                .destinationBucket(BUCKET)
+                                .destinationKey("copy"));
+    }
+
+    @Test
+    void errorsNameTheirResource() {
+        names(() -> s3.deleteBucket(r -> r.bucket(BUCKET)), "<BucketName>data<");
+        names(() -> s3.getBucketPolicy(r -> r.bucket(BUCKET)), "<BucketName>data<");
+        names(() -> s3.getObjectAsBytes(r -> r.bucket(BUCKET).key("<ü>")), "<Key>&lt;ü&gt;<");
+        names(
+                () -> s3.getObjectAsBytes(r -> r.bucket(BUCKET).key("k").versionId("v")),
+                "<Key>k<",
+                "<VersionId>v<");
+        names(() -> copyFrom("gone", "k"), "<BucketName>gone<");
+        names(() -> copyFrom(BUCKET, "gone"), "<Key>gone<");
+        names(() -> s3.listParts(r -> r.bucket(BUCKET).key("k").uploadId("u")), "<UploadId>u<");
+    }
+
+    @Test
+    void errorsNameTheirConditionOrLimit() {
+        names(
+                () -> s3.getObjectAsBytes(r -> r.bucket(BUCKET).key("k").range("bytes=9-")),
+                "<RangeRequested>bytes=9-<",
+                "<ActualObjectSize>5<");
+        names(
+                () ->
+                        s3.getObjectAsBytes(
+                                r -> r.bucket(BUCKET).key("k").ifUnmodifiedSince(Instant.EPOCH)),
+                "<Condition>If-Unmodified-Since<");
+        names(
+                () -> s3.putObject(r -> r.bucket(BUCKET).key("k").ifNoneMatch("*"), BODY),
+                "<Condition>If-None-Match<");
+        names(
+                () -> s3.putObject(r -> r.bucket(BUCKET).key("k".repeat(1025)), BODY),
+                "<Size>1025<",
+                "<MaxSizeAllowed>1024<");
+        String id = s3.createMultipartUpload(r -> r.bucket(BUCKET).key("k")).uploadId();
+        names(() -> upload(id, 10_001), "<ArgumentName>partNumber<", "<ArgumentValue>10001<");
+        var parts = List.of(upload(id, 2), upload(id, 3));
+        names(
+                () ->
+                        s3.completeMultipartUpload(
+                                r ->
+                                        r.bucket(BUCKET)
+                                                .key("k")
+                                                .uploadId(id)
+                                                .multipartUpload(m -> m.parts(parts))),
+                "<PartNumber>2<",
+                "<ProposedSize>5<",
+                "<MinSizeAllowed>5242880<");
+    }
+
+    private CompletedPart upload(String id, int number) {
+        String etag =
+                s3.uploadPart(r -> r.bucket(BUCKET).key("k").uploadId(id).partNumber(number), BODY)
+                        .eTag();
+        return CompletedPart.builder().partNumber(number).eTag(etag).build();
+    }
+}
