@@ -37,6 +37,7 @@ public final class S3Binding {
                     Map.entry("DeleteObjects", "DeleteResult"),
                     Map.entry("GetBucketAcl", "AccessControlPolicy"),
                     Map.entry("GetObjectAcl", "AccessControlPolicy"),
+                    Map.entry("GetBucketCors", "CORSConfiguration"),
                     Map.entry("GetBucketTagging", "Tagging"),
                     Map.entry("GetObjectTagging", "Tagging"),
                     Map.entry("GetBucketVersioning", "VersioningConfiguration"),

@@ -17,6 +17,7 @@ final class S3Actions {
             DeleteObject DeleteObjects
             GetAccelerateConfiguration GetBucketAccelerateConfiguration
             GetBucketCORS GetBucketCors
+            PutBucketCORS PutBucketCors DeleteBucketCors
             GetBucketNotification GetBucketNotificationConfiguration
             GetBucketObjectLockConfiguration GetObjectLockConfiguration
             GetReplicationConfiguration GetBucketReplication

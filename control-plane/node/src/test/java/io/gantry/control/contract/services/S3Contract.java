@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CORSRule;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
@@ -68,6 +69,7 @@ final class S3Contract extends ServiceContract<S3Client> {
                 .action("s3:PutBucketTagging");
         accessSettings();
         storageSettings();
+        cors();
         defaults();
         objects();
         uploads();
@@ -173,10 +175,27 @@ final class S3Contract extends ServiceContract<S3Client> {
                 .action("s3:PutLifecycleConfiguration");
     }
 
+    private void cors() {
+        write(this::putCors).action("s3:PutBucketCORS");
+        read(c -> {
+                    putCors(client());
+                    c.getBucketCors(r -> r.bucket(bucket.name()));
+                })
+                .action("s3:GetBucketCORS");
+        write(
+                        c -> {
+                            putCors(client());
+                            c.deleteBucketCors(r -> r.bucket(bucket.name()));
+                        })
+                .action("s3:PutBucketCORS");
+    }
+
+    private void putCors(S3Client c) {
+        var rule = CORSRule.builder().allowedMethods("GET").allowedOrigins("*").build();
+        c.putBucketCors(r -> r.bucket(bucket.name()).corsConfiguration(it -> it.corsRules(rule)));
+    }
+
     private void defaults() {
-        read(c -> c.getBucketCors(r -> r.bucket(bucket.name())))
-                .action("s3:GetBucketCORS")
-                .failsWith("NoSuchCORSConfiguration");
         read(c -> c.getBucketWebsite(r -> r.bucket(bucket.name())))
                 .failsWith("NoSuchWebsiteConfiguration");
         read(c -> c.getBucketReplication(r -> r.bucket(bucket.name())))

@@ -13,6 +13,7 @@ import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ecr.EcrClient;
 import software.amazon.awssdk.services.efs.EfsClient;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CORSRule;
 
 class StorageTypesTest {
     private static final String BUCKET =
@@ -47,6 +48,8 @@ class StorageTypesTest {
                         BUCKET
                                 + """
                       AccessControl: Private
+                      CorsConfiguration:
+                        CorsRules: [{Id: web, AllowedMethods: [PUT], AllowedOrigins: ["*"], ExposedHeaders: [ETag], MaxAge: 60}]
                       VersioningConfiguration: {Status: Enabled}
                       OwnershipControls: {Rules: [{ObjectOwnership: ObjectWriter}]}
                       PublicAccessBlockConfiguration: {BlockPublicAcls: true}
@@ -66,6 +69,15 @@ class StorageTypesTest {
                         Statement: [{Effect: Allow, Principal: "*", Action: "s3:GetObject", Resource: !Sub "${Bucket.Arn}/*"}]
                 """)
                 .succeeded();
+        assertThat(s3.getBucketCors(r -> r.bucket("files")).corsRules())
+                .containsExactly(
+                        CORSRule.builder()
+                                .id("web")
+                                .allowedMethods("PUT")
+                                .allowedOrigins("*")
+                                .exposeHeaders("ETag")
+                                .maxAgeSeconds(60)
+                                .build());
         var rules = s3.getBucketLifecycleConfiguration(r -> r.bucket("files")).rules();
         assertThat(rules.get(0).filter().prefix()).isEqualTo("logs/");
         assertThat(rules.get(0).expiration().days()).isEqualTo(7);
@@ -85,6 +97,8 @@ class StorageTypesTest {
                                 .publicAccessBlockConfiguration()
                                 .blockPublicPolicy())
                 .isTrue();
+        assertThatThrownBy(() -> s3.getBucketCors(r -> r.bucket("files")))
+                .hasMessageContaining("does not exist");
         assertThatThrownBy(() -> s3.getBucketLifecycleConfiguration(r -> r.bucket("files")))
                 .hasMessageContaining("does not exist");
         assertThatThrownBy(() -> s3.getBucketPolicy(r -> r.bucket("files")))

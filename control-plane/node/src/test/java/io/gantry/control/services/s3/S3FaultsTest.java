@@ -265,13 +265,15 @@ final class S3FaultsTest {
         assertThat(get("k")).isEqualTo("old");
         fails(
                 "NotImplemented",
-                "cors",
+                "website",
                 () ->
                         s3.deleteBucket(
                                 r ->
                                         r.bucket(BUCKET)
                                                 .overrideConfiguration(
-                                                        o -> o.putRawQueryParameter("cors", "1"))));
+                                                        o ->
+                                                                o.putRawQueryParameter(
+                                                                        "website", "1"))));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.gantry.control.services.s3;
 
 import static io.gantry.control.services.s3.S3Calls.fails;
+import static io.gantry.control.services.s3.S3Calls.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,20 +57,6 @@ class S3Test {
 
     private static String get(S3Client client, String key) {
         return client.getObjectAsBytes(r -> r.bucket(BUCKET).key(key)).asUtf8String();
-    }
-
-    private HttpReply http(
-            String method, String path, String query, Map<String, String> headers, String body) {
-        return node.transfer(
-                new HttpRequest(
-                        method,
-                        path,
-                        query,
-                        name ->
-                                name.equals(HttpRequest.NAMES)
-                                        ? String.join(",", headers.keySet())
-                                        : headers.get(name),
-                        body.getBytes(StandardCharsets.UTF_8)));
     }
 
     private void enableVersioning() {
@@ -341,7 +328,7 @@ class S3Test {
         S3Client other = node.client(S3Client.builder(), "eu-west-1", OTHER);
         fails(409, "BucketAlreadyExists", () -> other.createBucket(r -> r.bucket(BUCKET)));
         fails(403, "AccessDenied", () -> get(other, "open/k"));
-        assertThat(http("GET", "/data/open/k", null, Map.of(), "").status()).isEqualTo(403);
+        assertThat(http(node, "GET", "/data/open/k", null, Map.of(), "").status()).isEqualTo(403);
 
         policy("{'AWS':'" + OTHER + "'}", "s3:GetObject");
         assertThat(get(other, "open/k")).isEqualTo("public");
@@ -374,17 +361,25 @@ class S3Test {
         fails(403, "AccessDenied", () -> policy("'*'", "s3:GetObject"));
         s3.deletePublicAccessBlock(r -> r.bucket(BUCKET));
         policy("'*'", "s3:GetObject");
-        assertThat(http("GET", "/open/k", null, Map.of("host", "data.localhost:8600"), "").body())
+        assertThat(
+                        http(
+                                        node,
+                                        "GET",
+                                        "/open/k",
+                                        null,
+                                        Map.of("host", "data.localhost:8600"),
+                                        "")
+                                .body())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("public");
-        assertThat(http("GET", "/data/closed", null, Map.of(), "").status()).isEqualTo(403);
-        assertThat(http("PUT", "/data/open/k", null, Map.of(), "x").status()).isEqualTo(403);
+        assertThat(http(node, "GET", "/data/closed", null, Map.of(), "").status()).isEqualTo(403);
+        assertThat(http(node, "PUT", "/data/open/k", null, Map.of(), "x").status()).isEqualTo(403);
         s3.putPublicAccessBlock(
                 r ->
                         r.bucket(BUCKET)
                                 .publicAccessBlockConfiguration(
                                         c -> c.restrictPublicBuckets(true)));
-        assertThat(http("GET", "/data/open/k", null, Map.of(), "").status()).isEqualTo(403);
+        assertThat(http(node, "GET", "/data/open/k", null, Map.of(), "").status()).isEqualTo(403);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.CreateBucketRequest;
+import software.amazon.awssdk.services.s3.model.DeleteBucketCorsRequest;
 import software.amazon.awssdk.services.s3.model.DeleteBucketEncryptionRequest;
 import software.amazon.awssdk.services.s3.model.DeleteBucketLifecycleRequest;
 import software.amazon.awssdk.services.s3.model.DeleteBucketOwnershipControlsRequest;
@@ -17,6 +18,7 @@ import software.amazon.awssdk.services.s3.model.DeleteBucketRequest;
 import software.amazon.awssdk.services.s3.model.DeleteBucketTaggingRequest;
 import software.amazon.awssdk.services.s3.model.GetBucketPolicyRequest;
 import software.amazon.awssdk.services.s3.model.PutBucketAclRequest;
+import software.amazon.awssdk.services.s3.model.PutBucketCorsRequest;
 import software.amazon.awssdk.services.s3.model.PutBucketEncryptionRequest;
 import software.amazon.awssdk.services.s3.model.PutBucketLifecycleConfigurationRequest;
 import software.amazon.awssdk.services.s3.model.PutBucketOwnershipControlsRequest;
@@ -57,6 +59,7 @@ final class S3Types {
                 .model(PutBucketOwnershipControlsRequest::builder)
                 .model(PutBucketEncryptionRequest::builder)
                 .model(PutBucketLifecycleConfigurationRequest::builder)
+                .model(PutBucketCorsRequest::builder)
                 .lowerCaseName("BucketName", 63)
                 .tags("Tags")
                 .properties("AccessControl", "BucketEncryption", "ObjectLockEnabled")
@@ -88,12 +91,17 @@ final class S3Types {
                                                                 "ApplyServerSideEncryptionByDefault"))
                                         .renamed("ServerSideEncryptionConfiguration", "Rules"))
                 .renamed("BucketEncryption", "ServerSideEncryptionConfiguration")
+                .change("CorsConfiguration", cors -> cors.change("CorsRules", S3Types::corsRule))
                 .change(
                         "LifecycleConfiguration",
                         lifecycle ->
                                 lifecycle
                                         .without("TransitionDefaultMinimumObjectSize")
                                         .change("Rules", S3Types::lifecycleRule));
+    }
+
+    private static Properties corsRule(Properties rule) {
+        return rule.renamed("ExposedHeaders", "ExposeHeaders").renamed("MaxAge", "MaxAgeSeconds");
     }
 
     /** Groups a rule's flat properties as the API does. */
@@ -191,6 +199,10 @@ final class S3Types {
                 "LifecycleConfiguration",
                 PutBucketLifecycleConfigurationRequest.builder().bucket(name),
                 DeleteBucketLifecycleRequest.builder().bucket(name));
+        context.putOrDelete(
+                "CorsConfiguration",
+                PutBucketCorsRequest.builder().bucket(name),
+                DeleteBucketCorsRequest.builder().bucket(name));
         if (context.changed("AccessControl")
                 && !bucket.text("AccessControl", "Private").equals("Private")) {
             String acl =

@@ -9,7 +9,6 @@ import software.amazon.awssdk.services.s3.model.GetBucketAccelerateConfiguration
 import software.amazon.awssdk.services.s3.model.GetBucketAccelerateConfigurationResponse;
 import software.amazon.awssdk.services.s3.model.GetBucketAclRequest;
 import software.amazon.awssdk.services.s3.model.GetBucketAclResponse;
-import software.amazon.awssdk.services.s3.model.GetBucketCorsRequest;
 import software.amazon.awssdk.services.s3.model.GetBucketLoggingRequest;
 import software.amazon.awssdk.services.s3.model.GetBucketLoggingResponse;
 import software.amazon.awssdk.services.s3.model.GetBucketNotificationConfigurationRequest;
@@ -32,8 +31,7 @@ final class BucketDefaults {
     private BucketDefaults() {}
 
     static void declare(S3Operations s3) {
-        absent(s3, GetBucketCorsRequest.class, "NoSuchCORSConfiguration", "CORS")
-                .action("s3:GetBucketCORS");
+
         absent(s3, GetBucketWebsiteRequest.class, "NoSuchWebsiteConfiguration", "website");
         absent(
                         s3,

@@ -5,11 +5,14 @@ import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.S3Payload;
 import io.gantry.common.wire.S3Request;
 import io.gantry.common.wire.S3Signer;
+import io.gantry.common.wire.WireException;
+import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.TransferEndpoint;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.kernel.state.FairShare;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.s3.core.BucketRow;
 import io.gantry.control.services.s3.core.S3State;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** Receives all HTTP requests to S3, and streams the bodies of objects around the dispatcher. */
 public final class S3Endpoint implements TransferEndpoint {
@@ -65,18 +69,30 @@ public final class S3Endpoint implements TransferEndpoint {
     @Override
     public boolean serves(HttpRequest head) {
         if (S3Request.isSignedForS3(head)) {
-            return true;
+            // A bucket's rules must not open the node's own paths to other origins.
+            return !head.method().equals(CorsRequest.PREFLIGHT)
+                    || !NODE_PATHS.contains(firstSegment(head));
         }
         if (!S3Request.isAnonymous(head)) {
             return false;
         }
-        String[] path = head.path().split("/", 3);
-        String first = path.length > 1 ? path[1] : "";
+        String first = firstSegment(head);
         String bucket = Objects.requireNonNullElse(S3Request.hostBucket(head, hostNames), first);
         boolean unsignedCall = first.isEmpty() && head.method().equals("POST");
-        return !unsignedCall
-                && !NODE_PATHS.contains(first)
-                && node.replica().state().get(S3State.BUCKETS).get(bucket) != null;
+        return !unsignedCall && !NODE_PATHS.contains(first) && bucket(bucket) != null;
+    }
+
+    private static String firstSegment(HttpRequest head) {
+        String[] path = head.path().split("/", 3);
+        return path.length > 1 ? path[1] : "";
+    }
+
+    private @Nullable BucketRow bucket(String name) {
+        return node.replica().state().get(S3State.BUCKETS).get(name);
+    }
+
+    private S3Request parse(HttpRequest head) {
+        return new S3Request(head, S3Request.hostBucket(head, hostNames));
     }
 
     @Override
@@ -93,7 +109,10 @@ public final class S3Endpoint implements TransferEndpoint {
         byte[] document;
         String account;
         try {
-            request = new S3Request(head, S3Request.hostBucket(head, hostNames));
+            request = parse(head);
+            if (head.method().equals(CorsRequest.PREFLIGHT)) {
+                return preflight(head, request);
+            }
             signer =
                     S3Request.isAnonymous(head)
                             ? S3Signer.ANONYMOUS
@@ -108,23 +127,54 @@ public final class S3Endpoint implements TransferEndpoint {
         } catch (IOException failure) {
             return failure(head, failure);
         } catch (RuntimeException rejected) {
-            return reply(context.dispatcher().rejectS3(head, rejected), null, FairShare.NO_ACCOUNT);
+            return reply(
+                    head,
+                    context.dispatcher().rejectS3(head, rejected),
+                    null,
+                    FairShare.NO_ACCOUNT);
         }
         HttpReply reply =
                 transfer.run(
                         () ->
                                 context.dispatcher()
                                         .dispatchS3(request, document, signer.identity()));
-        return reply(reply, reply.status() / 100 == 2 ? transfer.download() : null, account);
+        return reply(head, reply, reply.status() / 100 == 2 ? transfer.download() : null, account);
     }
 
     @Override
     public Reply failure(HttpRequest head, IOException cause) {
         return reply(
-                context.dispatcher().rejectS3(head, Errors.of(cause)), null, FairShare.NO_ACCOUNT);
+                head,
+                context.dispatcher().rejectS3(head, Errors.of(cause)),
+                null,
+                FairShare.NO_ACCOUNT);
     }
 
-    private Reply reply(HttpReply reply, @Nullable ObjectRange download, String account) {
+    /** A preflight is never authenticated, not even that of a presigned URL. */
+    private Reply preflight(HttpRequest head, S3Request request) {
+        CorsRequest cors = CorsRequest.of(head);
+        if (cors == null) {
+            throw AwsErrors.of("BadRequest", "A preflight needs the header Origin.");
+        }
+        return Reply.of(200, cors.preflight(bucket(request.bucket()), request.key()), new byte[0]);
+    }
+
+    /** Errors get them too, or a page could not read why its request failed. */
+    private Map<String, String> corsHeaders(HttpRequest head) {
+        CorsRequest cors = CorsRequest.of(head);
+        if (cors == null) {
+            return Map.of();
+        }
+        try {
+            BucketRow bucket = bucket(parse(head).bucket());
+            return bucket == null ? Map.of() : cors.responseHeaders(bucket);
+        } catch (AwsServiceException | WireException malformed) {
+            return Map.of();
+        }
+    }
+
+    private Reply reply(
+            HttpRequest head, HttpReply reply, @Nullable ObjectRange download, String account) {
         if (reply.isNone()) {
             // An injected fault: a body that fails after its first byte closes the connection.
             return new Reply(
@@ -137,7 +187,7 @@ public final class S3Endpoint implements TransferEndpoint {
                         throw new IOException("no answer");
                     });
         }
-        var headers = new HashMap<>(reply.with(BROWSER_HEADERS).headers());
+        var headers = new HashMap<>(reply.with(BROWSER_HEADERS).with(corsHeaders(head)).headers());
         headers.remove("Content-Length");
         headers.put("Content-Type", reply.contentType());
         return download == null

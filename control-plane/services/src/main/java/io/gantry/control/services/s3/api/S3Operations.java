@@ -91,6 +91,7 @@ public final class S3Operations {
         BucketSettings.declare(this);
         BucketDefaults.declare(this);
         LifecycleRules.declare(this);
+        CorsApi.declare(this);
         TaggingApi.declare(this);
         ObjectReads.declare(this);
         ObjectWrites.declare(this);

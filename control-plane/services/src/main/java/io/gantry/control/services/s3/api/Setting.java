@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.s3.model.CORSConfiguration;
 import software.amazon.awssdk.services.s3.model.GetBucketLifecycleConfigurationResponse;
 import software.amazon.awssdk.services.s3.model.OwnershipControls;
 import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
@@ -21,6 +22,7 @@ public record Setting<T extends SdkPojo>(String name, Class<T> type) {
 
     public static final Setting<GetBucketLifecycleConfigurationResponse> LIFECYCLE =
             new Setting<>("lifecycle", GetBucketLifecycleConfigurationResponse.class);
+    static final Setting<CORSConfiguration> CORS = new Setting<>("cors", CORSConfiguration.class);
     static final Setting<Tagging> TAGS = new Setting<>("tagging", Tagging.class);
     static final Setting<ServerSideEncryptionConfiguration> ENCRYPTION =
             new Setting<>("encryption", ServerSideEncryptionConfiguration.class);
