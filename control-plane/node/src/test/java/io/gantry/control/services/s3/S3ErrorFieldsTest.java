@@ -90,6 +90,56 @@ class S3ErrorFieldsTest {
                 "<MinSizeAllowed>5242880<");
     }
 
+    @Test
+    void invalidRequestsGetTheCodesOfS3() {
+        names(
+                () ->
+                        s3.putBucketVersioning(
+                                r -> r.bucket(BUCKET).versioningConfiguration(v -> v.status("on"))),
+                "<Code>MalformedXML<");
+        names(
+                () ->
+                        s3.getObjectAsBytes(
+                                r ->
+                                        r.bucket(BUCKET)
+                                                .key("k")
+                                                .overrideConfiguration(
+                                                        o ->
+                                                                o.putHeader(
+                                                                        "x-amz-server-side-encryption",
+                                                                        "AES256"))),
+                "<Code>InvalidArgument<");
+        String id = s3.createMultipartUpload(r -> r.bucket(BUCKET).key("k")).uploadId();
+        names(
+                () ->
+                        s3.uploadPartCopy(
+                                r ->
+                                        r.sourceBucket(BUCKET)
+                                                .sourceKey("k")
+                                                .copySourceRange("bytes=0-5")
+                                                .destinationBucket(BUCKET)
+                                                .destinationKey("k")
+                                                .uploadId(id)
+                                                .partNumber(1)),
+                "<Code>InvalidRange<");
+        String policy =
+                """
+                {"Statement": {"Effect": "Deny", "Principal": "*", "Action": "s3:PutObject", "Resource": "arn:aws:s3:::data/*",
+                 "Condition": {"StringEquals": {"s3:x-amz-metadata-directive": "REPLACE"}}}}""";
+        s3.putBucketPolicy(r -> r.bucket(BUCKET).policy(policy));
+        copyFrom(BUCKET, "k");
+        names(
+                () ->
+                        s3.copyObject(
+                                r ->
+                                        r.sourceBucket(BUCKET)
+                                                .sourceKey("k")
+                                                .metadataDirective("REPLACE")
+                                                .destinationBucket(BUCKET)
+                                                .destinationKey("copy")),
+                "<Code>AccessDenied<");
+    }
+
     private CompletedPart upload(String id, int number) {
         String etag =
                 s3.uploadPart(r -> r.bucket(BUCKET).key("k").uploadId(id).partNumber(number), BODY)

@@ -15,10 +15,12 @@ import io.gantry.control.services.s3.core.Expiry;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -129,6 +131,15 @@ class S3Test {
     }
 
     @Test
+    void keepsAListOfEncodingsAsItWasSent() {
+        s3.putObject(
+                r -> r.bucket(BUCKET).key("k").contentEncoding("deflate, gzip"),
+                RequestBody.fromString("x"));
+        assertThat(s3.headObject(r -> r.bucket(BUCKET).key("k")).contentEncoding())
+                .isEqualTo("deflate, gzip");
+    }
+
+    @Test
     void honoursRangesConditionsAndDigests() {
         String etag = put("k", "0123456789").eTag();
         Map.of(
@@ -227,6 +238,7 @@ class S3Test {
             assertThat(names)
                     .containsExactlyInAnyOrder("a b", "b/", "b0", "c/", "\uFF21", "\uD83D\uDE00");
         }
+        assertThat(s3.listObjects(r -> r.bucket(BUCKET).delimiter("")).delimiter()).isNull();
         assertThat(s3.listObjects(r -> r.bucket(BUCKET).marker("b0")).contents())
                 .extracting(S3Object::key)
                 .containsExactly("c/d/e", "\uFF21", "\uD83D\uDE00");
@@ -417,6 +429,16 @@ class S3Test {
                                 .deletions(node.log.state(), BUCKET))
                 .isEmpty();
 
+        HeadObjectResponse expiring = s3.headObject(r -> r.bucket(BUCKET).key("logs/a"));
+        var day = expiring.lastModified().atOffset(ZoneOffset.UTC).plusDays(2);
+        assertThat(expiring.expiration())
+                .isEqualTo(
+                        String.format(
+                                Locale.US,
+                                "expiry-date=\"%ta, %<td %<tb %<tY 00:00:00 GMT\", rule-id=\"%s\"",
+                                day,
+                                rules.getFirst().id()));
+        assertThat(s3.headObject(r -> r.bucket(BUCKET).key("keep")).expiration()).isNull();
         node.time.advance(Duration.ofHours(49));
         assertThat(s3.listObjectsV2(r -> r.bucket(BUCKET)).contents())
                 .extracting(S3Object::key)
@@ -428,6 +450,7 @@ class S3Test {
         ListObjectVersionsResponse left = s3.listObjectVersions(r -> r.bucket(BUCKET));
         assertThat(left.versions()).extracting(ObjectVersion::key).containsExactly("keep");
         assertThat(left.deleteMarkers()).isEmpty();
+        assertThat(put("logs/c", "x").expiration()).contains(rules.getFirst().id());
     }
 
     @Test

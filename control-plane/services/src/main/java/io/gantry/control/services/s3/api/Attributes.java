@@ -48,9 +48,9 @@ final class Attributes {
                 (_, value) -> {
                     String rest =
                             Stream.of(value.split(",", -1))
-                                    .map(String::strip)
-                                    .filter(each -> !each.equals("aws-chunked"))
-                                    .collect(Collectors.joining(","));
+                                    .filter(each -> !each.strip().equals("aws-chunked"))
+                                    .collect(Collectors.joining(","))
+                                    .strip();
                     return rest.isEmpty() ? null : rest;
                 });
         members.compute(

@@ -163,10 +163,12 @@ record BucketCall(
             ObjectCommands.Precondition precondition) {
         String id = newId();
         commit(new ObjectCommands.Put(bucket.ref(), key, id, data, attributes, precondition));
-        return ObjectRow.find(node.replica().state().in(bucket.owner()), bucket.name(), key, id)
-                        != null
-                ? id
-                : null;
+        State after = node.replica().state().in(bucket.owner());
+        ObjectRow latest = ObjectRow.find(after, bucket.name(), key, null);
+        if (latest != null && data.equals(latest.data())) {
+            LifecycleRules.announceExpiration(this, latest);
+        }
+        return ObjectRow.find(after, bucket.name(), key, id) != null ? id : null;
     }
 
     ContentStore contents() {

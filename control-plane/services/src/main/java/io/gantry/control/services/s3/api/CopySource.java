@@ -86,7 +86,7 @@ record CopySource(BucketCall call, ObjectRow version, @Nullable String requested
     /** The bytes of an x-amz-copy-source-range, or all. */
     S3Payload payload(@Nullable String header) {
         ObjectRange range =
-                header == null ? ObjectRange.whole(data()) : ObjectRange.parse(data(), header);
+                header == null ? ObjectRange.whole(data()) : ObjectRange.parseExact(data(), header);
         if (range == null) {
             throw S3Errors.invalidArgument(
                     "x-amz-copy-source-range",

@@ -1,6 +1,9 @@
 package io.gantry.control.services.s3.api;
 
+import io.gantry.common.wire.S3Binding;
+import io.gantry.common.wire.S3Request;
 import io.gantry.control.services.s3.core.Expiry;
+import io.gantry.control.services.s3.core.ObjectRow;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
@@ -36,6 +39,20 @@ final class LifecycleRules {
                         DeleteBucketLifecycleRequest.class,
                         (call, _) -> Setting.LIFECYCLE.put(call, null))
                 .action("s3:PutLifecycleConfiguration");
+    }
+
+    /** Adds x-amz-expiration to the response, if a rule will expire this current version. */
+    static void announceExpiration(BucketCall call, ObjectRow latest) {
+        Setting.LIFECYCLE
+                .of(call.bucket())
+                .flatMap(it -> new Expiry(it.rules(), call.node().clock().nowMillis()).due(latest))
+                .map(LifecycleRules::expirationHeader)
+                .ifPresent(value -> Transfer.current().header("x-amz-expiration", value));
+    }
+
+    private static String expirationHeader(Expiry.Due due) {
+        return "expiry-date=\"%s\", rule-id=\"%s\""
+                .formatted(S3Binding.HTTP_DATE.format(due.time()), S3Request.encode(due.ruleId()));
     }
 
     private static SdkPojo getLifecycle(

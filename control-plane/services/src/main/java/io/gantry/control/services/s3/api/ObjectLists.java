@@ -235,7 +235,8 @@ final class ObjectLists {
     private <B extends SdkPojo> B common(B response, Listing<?> page) {
         Members.set(
                 response, "Prefix", encode(Objects.toString(Members.text(request, "Prefix"), "")));
-        Members.set(response, "Delimiter", encode(Members.text(request, "Delimiter")));
+        String delimiter = Members.text(request, "Delimiter");
+        Members.set(response, "Delimiter", "".equals(delimiter) ? null : encode(delimiter));
         Members.set(response, "EncodingType", encoding);
         Members.set(response, "IsTruncated", page.nextKey() != null);
         return Members.set(

@@ -46,6 +46,17 @@ record ObjectRange(ObjectData data, long offset, long length) {
         return new ObjectRange(data, first, Math.min(last, size - 1) - first + 1);
     }
 
+    /** The same for a copy, whose range must end within the object. */
+    static @Nullable ObjectRange parseExact(ObjectData data, String header) {
+        Matcher range = RANGE.matcher(header);
+        if (range.matches()
+                && range.group(2) != null
+                && Long.parseLong(range.group(2)) >= data.size()) {
+            throw unsatisfiable(data, header);
+        }
+        return parse(data, header);
+    }
+
     private static AwsServiceException unsatisfiable(ObjectData data, String header) {
         return Errors.of(
                 416,

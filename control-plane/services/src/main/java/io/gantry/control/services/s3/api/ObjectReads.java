@@ -34,6 +34,9 @@ final class ObjectReads {
     }
 
     private static <B extends SdkPojo> B read(BucketCall call, SdkRequest request, B response) {
+        Errors.requireArgument(
+                call.caller().header("x-amz-server-side-encryption") == null,
+                "The header x-amz-server-side-encryption is not valid in a read.");
         ObjectRow version =
                 call.object(Members.target(request, "Key"), Members.text(request, "VersionId"));
         ObjectData data = Objects.requireNonNull(version.data());
@@ -44,6 +47,9 @@ final class ObjectReads {
         ObjectRange part = range(call, request, version);
         ObjectRange range = part == null ? ObjectRange.whole(data) : part;
         Transfer.current().download(range);
+        if (Members.text(request, "VersionId") == null) {
+            LifecycleRules.announceExpiration(call, version);
+        }
 
         var members = new HashMap<>(version.attributes().members());
         for (String name : Attributes.HEADERS) {

@@ -55,27 +55,18 @@ public final class S3Operations {
                     "alias/aws/s3");
 
     private static final Map<String, String> CONDITION_KEYS =
-            Map.of(
-                    "Prefix",
-                    "s3:prefix",
-                    "Delimiter",
-                    "s3:delimiter",
-                    "MaxKeys",
-                    "s3:max-keys",
-                    "ACL",
-                    "s3:x-amz-acl",
-                    "ServerSideEncryption",
-                    "s3:x-amz-server-side-encryption",
-                    "SSEKMSKeyId",
-                    "s3:x-amz-server-side-encryption-aws-kms-key-id",
-                    "StorageClass",
-                    "s3:x-amz-storage-class",
-                    "CopySource",
-                    "s3:x-amz-copy-source",
-                    "IfMatch",
-                    "s3:if-match",
-                    "IfNoneMatch",
-                    "s3:if-none-match");
+            Map.ofEntries(
+                    Map.entry("Prefix", "s3:prefix"),
+                    Map.entry("Delimiter", "s3:delimiter"),
+                    Map.entry("MaxKeys", "s3:max-keys"),
+                    Map.entry("ACL", "s3:x-amz-acl"),
+                    Map.entry("ServerSideEncryption", "s3:x-amz-server-side-encryption"),
+                    Map.entry("SSEKMSKeyId", "s3:x-amz-server-side-encryption-aws-kms-key-id"),
+                    Map.entry("StorageClass", "s3:x-amz-storage-class"),
+                    Map.entry("CopySource", "s3:x-amz-copy-source"),
+                    Map.entry("IfMatch", "s3:if-match"),
+                    Map.entry("IfNoneMatch", "s3:if-none-match"),
+                    Map.entry("MetadataDirective", "s3:x-amz-metadata-directive"));
 
     private final ServiceApi service;
     private final BucketAccess access;
@@ -225,13 +216,15 @@ public final class S3Operations {
 
     private static void validate(SdkPojo request) {
         // Callers in process name the source of a copy by SourceBucket and SourceKey.
-        List<String> violations =
+        List<Violation> violations =
                 Violations.of(request).stream()
-                        .map(Violation::text)
-                        .filter(text -> !text.contains("'x-amz-copy-source'"))
+                        .filter(each -> !each.text().contains("'x-amz-copy-source'"))
                         .toList();
         if (!violations.isEmpty()) {
-            throw AwsErrors.of("InvalidArgument", Violations.sentence(violations));
+            boolean inBody = violations.stream().anyMatch(each -> each.path().contains("."));
+            throw AwsErrors.of(
+                    inBody ? "MalformedXML" : "InvalidArgument",
+                    Violations.sentence(violations.stream().map(Violation::text).toList()));
         }
     }
 }

@@ -2,10 +2,13 @@ package io.gantry.control.services.s3.core;
 
 import io.gantry.control.kernel.state.View;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.AbortIncompleteMultipartUpload;
@@ -41,6 +44,9 @@ public final class Expiry {
                     version.data() == null ? 0 : version.data().size());
         }
     }
+
+    /** When an object expires, and by which rule. */
+    public record Due(Instant time, String ruleId) {}
 
     public Expiry(List<LifecycleRule> rules, long nowMillis) {
         this.rules =
@@ -96,6 +102,29 @@ public final class Expiry {
         return deletions;
     }
 
+    /** The earliest expiration of an object's current version. */
+    public Optional<Due> due(ObjectRow latest) {
+        return rules.stream()
+                .filter(rule -> rule.matches(latest))
+                .flatMap(
+                        rule ->
+                                dueTime(rule.actions.expiration(), latest)
+                                        .map(time -> new Due(time, rule.actions.id()))
+                                        .stream())
+                .min(Comparator.comparing(Due::time));
+    }
+
+    private static Optional<Instant> dueTime(
+            @Nullable LifecycleExpiration expiration, ObjectRow latest) {
+        return Optional.ofNullable(expiration)
+                .map(
+                        it ->
+                                it.days() == null
+                                        ? it.date()
+                                        : Instant.ofEpochMilli(
+                                                dueMillis(latest.modifiedMillis(), it.days())));
+    }
+
     private boolean isExpired(ObjectRow latest, boolean only) {
         boolean marker = latest.data() == null;
         return (!marker || only)
@@ -105,12 +134,12 @@ public final class Expiry {
                                     LifecycleExpiration expiration = rule.actions.expiration();
                                     return expiration != null
                                             && rule.matches(latest)
-                                            && (hasPassed(
-                                                            latest.modifiedMillis(),
-                                                            expiration.days())
-                                                    || (expiration.date() != null
-                                                            && expiration.date().toEpochMilli()
-                                                                    <= nowMillis)
+                                            && (dueTime(expiration, latest)
+                                                            .filter(
+                                                                    time ->
+                                                                            time.toEpochMilli()
+                                                                                    <= nowMillis)
+                                                            .isPresent()
                                                     || (marker
                                                             && Boolean.TRUE.equals(
                                                                     expiration
@@ -157,8 +186,12 @@ public final class Expiry {
                 .toList();
     }
 
-    /** S3 rounds up to the next midnight in UTC. */
     private boolean hasPassed(long sinceMillis, @Nullable Integer days) {
-        return days != null && nowMillis / DAY_MILLIS > sinceMillis / DAY_MILLIS + days;
+        return days != null && nowMillis >= dueMillis(sinceMillis, days);
+    }
+
+    /** S3 rounds up to the next midnight in UTC. */
+    private static long dueMillis(long sinceMillis, int days) {
+        return (sinceMillis / DAY_MILLIS + days + 1) * DAY_MILLIS;
     }
 }
