@@ -7,6 +7,7 @@ import io.gantry.control.TestNode;
 import io.gantry.control.aws.metric.MetricId;
 import io.gantry.control.aws.metric.Statistics;
 import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.services.applicationautoscaling.core.ActionRow;
 import io.gantry.control.services.applicationautoscaling.core.ScalingCommands;
 import io.gantry.control.services.applicationautoscaling.core.ScalingState;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
@@ -26,6 +27,7 @@ import software.amazon.awssdk.services.applicationautoscaling.model.PredictiveSc
 import software.amazon.awssdk.services.applicationautoscaling.model.PutScalingPolicyRequest;
 import software.amazon.awssdk.services.applicationautoscaling.model.RegisterScalableTargetRequest;
 import software.amazon.awssdk.services.applicationautoscaling.model.ScalingActivity;
+import software.amazon.awssdk.services.applicationautoscaling.model.ScheduledAction;
 import software.amazon.awssdk.services.applicationautoscaling.model.StepAdjustment;
 import software.amazon.awssdk.services.applicationautoscaling.model.TargetTrackingMetricDataQuery;
 import software.amazon.awssdk.services.applicationautoscaling.model.TargetTrackingScalingPolicyConfiguration;
@@ -337,5 +339,21 @@ final class ScalingApiTest {
         assertThat(forecast.capacityForecast().values()).containsExactly(4.0, 4.0, 4.0);
         node.time.advance(Duration.ofSeconds(3));
         assertThat(desired()).isEqualTo(4);
+    }
+
+    @Test
+    void aRecurringActionFirstRunsAtItsStartTime() {
+        long hour = 3_600_000;
+        var action = ScheduledAction.builder().startTime(Instant.ofEpochMilli(2 * hour));
+        var daily = action.schedule("cron(0 5 * * ? *)").build();
+
+        ActionRow row = ActionRow.first(daily, hour);
+        assertThat(row.dueMillis()).isEqualTo(2 * hour);
+        assertThat(row.after(2 * hour).dueMillis()).isEqualTo(5 * hour);
+        assertThat(ActionRow.first(daily, 3 * hour).dueMillis()).isEqualTo(5 * hour);
+        assertThat(
+                        ActionRow.first(action.schedule("at(1970-01-01T04:00:00)").build(), hour)
+                                .dueMillis())
+                .isEqualTo(4 * hour);
     }
 }

@@ -10,13 +10,19 @@ import software.amazon.awssdk.services.applicationautoscaling.model.ScheduledAct
  */
 public record ActionRow(ScheduledAction action, long dueMillis) {
     /**
-     * Schedules the first occurrence from now on. A rate starts at the start time, or else now.
+     * Schedules the first occurrence from now on. A recurring action first runs at its start time;
+     * a rate without one starts now.
      *
      * @throws IllegalArgumentException if the schedule or time zone is invalid
      */
     public static ActionRow first(ScheduledAction action, long nowMillis) {
         long origin = action.startTime() == null ? nowMillis : action.startTime().toEpochMilli();
-        return new ActionRow(action, origin).after(Math.max(origin, nowMillis) - 1);
+        var atOrigin = new ActionRow(action, origin);
+        boolean recurs =
+                !(Schedule.parse(action.schedule(), action.timezone()) instanceof Schedule.At);
+        return recurs && action.startTime() != null && origin >= nowMillis
+                ? atOrigin
+                : atOrigin.after(Math.max(origin, nowMillis) - 1);
     }
 
     /** Schedules the first occurrence later than a time. */
