@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.model.Task;
@@ -194,5 +195,56 @@ final class SchedulesTest extends EventsFixture {
         pass(3);
 
         assertThat(tasks()).extracting(Task::startedBy).containsExactly("events-rule/r");
+    }
+
+    @Test
+    void anInputThatWouldBeIgnoredIsRejected() {
+        events.putRule(r -> r.name("r").scheduleExpression("rate(1 day)"));
+        var ofRule =
+                software.amazon.awssdk.services.eventbridge.model.Target.builder()
+                        .id("t")
+                        .arn(CLUSTER)
+                        .roleArn(job.roleArn())
+                        .ecsParameters(e -> e.taskDefinitionArn(JOB));
+        var causes =
+                Map.of(
+                        "{'MODE':'nightly'}",
+                        "'MODE'",
+                        "{'containerOverrides':[{'name':'job','cmd':['a']}]}",
+                        "'cmd'",
+                        "{'containerOverrides':[{'name':'job','command':'a b'}]}",
+                        "TaskOverride",
+                        "['a']",
+                        "JSON object");
+        causes.forEach(
+                (input, cause) -> {
+                    fails(
+                            "ValidationException",
+                            cause,
+                            () ->
+                                    create(
+                                            r ->
+                                                    r.target(
+                                                            job.toBuilder()
+                                                                    .input(json(input))
+                                                                    .build())));
+                    fails(
+                            "ValidationException",
+                            cause,
+                            () ->
+                                    events.putTargets(
+                                            r ->
+                                                    r.rule("r")
+                                                            .targets(
+                                                                    ofRule.input(json(input))
+                                                                            .build())));
+                });
+        Target universal =
+                Target.builder()
+                        .arn("arn:aws:scheduler:::aws-sdk:ecs:updateService")
+                        .roleArn(job.roleArn())
+                        .input(json("{'Service':'web','Count':0}"))
+                        .build();
+        fails("ValidationException", "'Count'", () -> create(r -> r.target(universal)));
     }
 }

@@ -20,11 +20,22 @@ public final class SdkJson {
 
     /** Ignores unknown members; throws {@link IllegalArgumentException} for a wrong type. */
     public static <T extends SdkPojo> T read(JsonNode json, Class<T> type) {
+        return read(json, type, false);
+    }
+
+    /** Throws {@link IllegalArgumentException} for a wrong type or an unknown member. */
+    static void validate(JsonNode json, Class<? extends SdkPojo> type) {
+        var _ = read(json, type, true);
+    }
+
+    private static <T extends SdkPojo> T read(JsonNode json, Class<T> type, boolean strict) {
         Shape.Structure shape = Shape.Structure.of(type);
         try {
             return type.cast(
                     Json.TEXT.read(
-                            renamed(json, shape).toString().getBytes(StandardCharsets.UTF_8),
+                            renamed(json, shape, strict)
+                                    .toString()
+                                    .getBytes(StandardCharsets.UTF_8),
                             shape));
         } catch (WireException e) {
             throw new IllegalArgumentException(
@@ -32,23 +43,36 @@ public final class SdkJson {
         }
     }
 
-    private static JsonNode renamed(JsonNode json, Shape shape) {
+    private static JsonNode renamed(JsonNode json, Shape shape, boolean strict) {
         ObjectNode copy = EventJson.object();
         if (shape instanceof Shape.ListOf list && json.isArray()) {
             return copy.arrayNode()
-                    .addAll(json.valueStream().map(each -> renamed(each, list.element())).toList());
+                    .addAll(
+                            json.valueStream()
+                                    .map(each -> renamed(each, list.element(), strict))
+                                    .toList());
         }
         if (!(shape instanceof Shape.Structure structure) || !json.isObject()) {
             return json;
         }
         for (var field : json.properties()) {
-            structure.members().values().stream()
-                    .filter(member -> member.name().equalsIgnoreCase(field.getKey()))
-                    .forEach(
-                            member ->
-                                    copy.set(
-                                            member.name(),
-                                            renamed(field.getValue(), member.shape())));
+            var member =
+                    structure.members().values().stream()
+                            .filter(each -> each.name().equalsIgnoreCase(field.getKey()))
+                            .findFirst()
+                            .orElse(null);
+            if (member != null) {
+                copy.set(member.name(), renamed(field.getValue(), member.shape(), strict));
+            } else if (strict) {
+                throw new IllegalArgumentException(
+                        "The input has the unknown member '%.100s'. Valid members there are %s."
+                                .formatted(
+                                        field.getKey(),
+                                        structure.members().values().stream()
+                                                .map(each -> each.name())
+                                                .sorted()
+                                                .toList()));
+            }
         }
         return copy;
     }

@@ -4,9 +4,11 @@ import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.ecs.controller.HookTargets;
-import java.util.Objects;
+import io.gantry.control.services.eventbridge.pattern.EventJson;
 import java.util.Set;
+import software.amazon.awssdk.services.ecs.model.TaskOverride;
 import software.amazon.awssdk.services.eventbridge.model.Target;
+import tools.jackson.databind.JsonNode;
 
 /** Validates what the targets of rules and schedules have in common. */
 public record TargetValidator(HookTargets functions) {
@@ -39,10 +41,28 @@ public record TargetValidator(HookTargets functions) {
             throw new IllegalArgumentException(
                     "The setting 'functions' has no address for " + arn + ".");
         }
-        if (kind == TargetKind.OPERATION) {
-            TargetRequests.operation(
-                    target.arn(), Objects.requireNonNullElse(target.input(), "{}"));
-        }
+        validateInput(kind, target);
         return kind;
+    }
+
+    /** Rejects a constant input of which the invocation would ignore a part. */
+    private static void validateInput(TargetKind kind, Target target) {
+        String input =
+                target.input() == null || target.input().isEmpty()
+                        ? "{}"
+                        : target.input().replace("<aws.scheduler.attempt-number>", "1");
+        if (kind == TargetKind.OPERATION) {
+            SdkJson.validate(
+                    EventJson.parseObject(input),
+                    TargetRequests.operation(target.arn(), input).getClass());
+        } else if (kind == TargetKind.ECS_TASK) {
+            JsonNode overrides = EventJson.parse(input);
+            if (overrides.isObject()) {
+                SdkJson.validate(overrides, TaskOverride.class);
+            } else if (!overrides.isNull()) {
+                throw new IllegalArgumentException(
+                        "The input of an ECS target must be a JSON object with the task's overrides.");
+            }
+        }
     }
 }
