@@ -8,10 +8,12 @@ import io.gantry.control.TestNode;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.services.sts.Iam;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.ssm.model.InvalidAllowedPatternException;
 import software.amazon.awssdk.services.ssm.model.InvalidKeyIdException;
@@ -202,5 +204,29 @@ class ParameterStoreTest {
                 .matches("ami-[0-9a-f]{17}");
         assertThat(get("/aws/service/aws-for-fluent-bit/stable"))
                 .endsWith("aws-for-fluent-bit:stable");
+    }
+
+    @Test
+    void aReferenceReadsASecret() {
+        var secrets = node.client(SecretsManagerClient.builder());
+        String first =
+                secrets.createSecret(r -> r.name("app/db@1").secretString("old")).versionId();
+        secrets.putSecretValue(r -> r.secretId("app/db@1").secretString("new"));
+        String name = "/aws/reference/secretsmanager/app/db@1";
+
+        assertThat(get(name)).isEqualTo("new");
+        assertThat(get("arn:aws:ssm:us-east-1:123456789012:parameter" + name)).isEqualTo("new");
+        assertThat(get(name + ":AWSPREVIOUS")).isEqualTo("old");
+        assertThat(get(name + ':' + first)).isEqualTo("old");
+        var both = ssm.getParameters(r -> r.names(name, name + "x").withDecryption(true));
+        assertThat(both.parameters().getFirst().name()).isEqualTo(name);
+        assertThat(both.invalidParameters()).containsExactly(name + "x");
+        assertThatThrownBy(() -> get(name + "x")).isInstanceOf(ParameterNotFoundException.class);
+        assertThatThrownBy(() -> ssm.getParameter(r -> r.name(name)))
+                .hasMessageContaining("WithDecryption");
+        var keys = Iam.of(node, TestNode.ACCOUNT).user("ann", Iam.allow("ssm:*", "*"));
+        SsmClient limited = node.client(SsmClient.builder(), TestNode.REGION, keys);
+        assertThatThrownBy(() -> limited.getParameter(r -> r.name(name).withDecryption(true)))
+                .hasMessageContaining("secretsmanager:GetSecretValue");
     }
 }

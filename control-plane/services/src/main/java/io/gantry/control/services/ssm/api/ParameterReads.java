@@ -112,6 +112,10 @@ public final class ParameterReads {
     }
 
     private @Nullable Parameter find(String name) {
+        Parameter secret = SecretParameters.find(context, name, decrypt);
+        if (secret != null) {
+            return secret;
+        }
         Resource<StoredParameter> row = PARAMETER.find(scope, name);
         if (row == null) {
             return publicParameter(

@@ -14,7 +14,8 @@ import software.amazon.awssdk.services.ecs.model.Secret;
 final class SecretRules {
     private static final Pattern PARAMETER =
             Pattern.compile(
-                    "(arn:aws[a-z-]*:ssm:[a-z0-9-]+:([0-9]{12})?:parameter/)?[\\w./-]{1,1011}(:[\\w.-]{1,100})?");
+                    "(arn:aws[a-z-]*:ssm:[a-z0-9-]+:([0-9]{12})?:parameter/)?"
+                            + "([\\w./-]{1,1011}|/?aws/reference/secretsmanager/[\\w./+=@-]{1,512})(:[\\w.-]{1,100})?");
 
     private SecretRules() {}
 
