@@ -39,6 +39,17 @@ public final class TextFile {
 
     /** The text without its byte order mark, and with {@code \n} for every line end. */
     public static String decode(String source, byte[] bytes) throws MalformedTextException {
+        // Files that were concatenated have a mark at the start of each part.
+        return withLineFeeds(decodeVerbatim(source, bytes))
+                .replaceAll("(?md)^" + BYTE_ORDER_MARK, "");
+    }
+
+    private static String withLineFeeds(String text) {
+        return text.replace("\r\n", "\n").replace('\r', '\n');
+    }
+
+    /** The text with its byte order mark and its own line ends. */
+    public static String decodeVerbatim(String source, byte[] bytes) throws MalformedTextException {
         Charset encoding =
                 ENCODINGS.stream()
                         .filter(each -> isMarked(bytes, each))
@@ -47,18 +58,17 @@ public final class TextFile {
         CharBuffer chars = CharBuffer.allocate(bytes.length);
         boolean malformed =
                 encoding.newDecoder().decode(ByteBuffer.wrap(bytes), chars, true).isError();
-        String text = chars.flip().toString().replace("\r\n", "\n").replace('\r', '\n');
+        String text = chars.flip().toString();
         if (text.indexOf('\0') >= 0) {
             throw new MalformedTextException(
                     source, "is binary, or UTF-16 without a byte order mark; save it as UTF-8");
         }
         if (malformed) {
-            long line = 1 + text.chars().filter(each -> each == '\n').count();
+            long line = 1 + withLineFeeds(text).chars().filter(each -> each == '\n').count();
             throw new MalformedTextException(
                     source, "is not %s in line %d; save it as UTF-8".formatted(encoding, line));
         }
-        // Files that were concatenated have a mark at the start of each part.
-        return text.replaceAll("(?md)^" + BYTE_ORDER_MARK, "");
+        return text;
     }
 
     private static boolean isMarked(byte[] bytes, Charset encoding) {

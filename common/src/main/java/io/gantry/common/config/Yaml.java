@@ -73,7 +73,9 @@ public final class Yaml {
         boolean json = spaced.stripLeading().startsWith("{");
         try {
             var parser = new Yaml(source);
-            return new Document(parser.document(json ? spaced.replace('\t', ' ') : spaced), parser);
+            return new Document(
+                    parser.document(json ? spaced.replace('\t', ' ') : YamlTabs.normalize(spaced)),
+                    parser);
         } catch (MarkedYamlEngineException malformed) {
             // The exception's own message quotes the line, which may hold a secret.
             String line =

@@ -205,4 +205,30 @@ final class SettingsInputTest {
         }
         assertThat(accepted).isBetween(1, rounds - 1);
     }
+
+    @Test
+    void tabsSeparateLikeSpacesButDoNotIndent() throws IOException {
+        for (String text :
+                List.of(
+                        CLEAN.replace(": ", ":\t"),
+                        CLEAN.replace("- ", "-\t"),
+                        CLEAN.replace("\n", "\t\n"),
+                        CLEAN.replace("\n", "\n\t\n \t \n"),
+                        CLEAN.replace("\n", "\t# a\n\t# b\n") + '\t')) {
+            assertThat(read(text)).as(text).isEqualTo(EXPECTED);
+        }
+        assertThatThrownBy(() -> read(CLEAN.replace("  ", "\t")))
+                .hasMessageContaining("TAB")
+                .hasMessageContaining("line 4");
+    }
+
+    @Test
+    void aTabInAValueStays() throws IOException {
+        for (String value :
+                List.of("a\tb", "'a\tb'", "\"a\tb\"", "&x\t'a\tb'", "|\t\n  a\tb\n\t")) {
+            assertThat(with("# 😀😀😀😀\nname:\t" + value + "\t\nwait: 1s\n").name())
+                    .as(value)
+                    .isEqualTo("a\tb");
+        }
+    }
 }

@@ -7,6 +7,7 @@ import io.gantry.control.TestNode;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.services.cloudformation.core.StackState;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -341,5 +342,26 @@ class StackApiTest {
         assertThatThrownBy(() -> new Stacks(later).describe(id))
                 .hasMessageContaining("does not exist");
         assertThat(StackState.contents(later.log.state())).isEmpty();
+    }
+
+    @Test
+    void aStoredTemplateIsDecodedOrItsEncodingIsRejected() {
+        S3Client s3 = node.client(S3Client.builder().forcePathStyle(true));
+        s3.createBucket(r -> r.bucket("encodings"));
+        String template = "\t\r\nDescription:\tGrüße\t\r\n" + GROUP;
+        for (String encoding : List.of("UTF-16", "windows-1252")) {
+            s3.putObject(
+                    r -> r.bucket("encodings").key(encoding),
+                    RequestBody.fromBytes(template.getBytes(Charset.forName(encoding))));
+        }
+        assertThat(
+                        client.validateTemplate(r -> r.templateURL("s3://encodings/UTF-16"))
+                                .description())
+                .isEqualTo("Grüße");
+        assertThatThrownBy(
+                        () ->
+                                client.validateTemplate(
+                                        r -> r.templateURL("s3://encodings/windows-1252")))
+                .hasMessageContaining("is not UTF-8 in line 2");
     }
 }

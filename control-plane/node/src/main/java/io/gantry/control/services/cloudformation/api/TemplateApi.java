@@ -8,6 +8,8 @@ import static io.gantry.control.services.cloudformation.api.StackRequests.text;
 import static io.gantry.control.services.cloudformation.api.StackRequests.validating;
 import static io.gantry.control.services.cloudformation.api.StackResources.onStack;
 
+import io.gantry.common.config.MalformedTextException;
+import io.gantry.common.config.TextFile;
 import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.api.ServiceApi;
@@ -18,7 +20,6 @@ import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.s3.api.ObjectReader;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -100,14 +101,16 @@ public record TemplateApi(
                         .findFirst()
                         .orElse(null);
         try {
-            return new String(
+            return TextFile.decodeVerbatim(
+                    "The template at TemplateURL",
                     objects.read(
                             context.caller().identity(),
                             parts[1],
                             parts[2],
                             version,
-                            Template.MAX_BYTES),
-                    StandardCharsets.UTF_8);
+                            Template.MAX_BYTES));
+        } catch (MalformedTextException malformed) {
+            throw invalid(malformed.getMessage() + ".");
         } catch (AwsServiceException error) {
             throw NodeCalls.isRetryable(error)
                     ? error

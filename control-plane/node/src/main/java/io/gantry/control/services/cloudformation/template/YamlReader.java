@@ -1,5 +1,6 @@
 package io.gantry.control.services.cloudformation.template;
 
+import io.gantry.common.config.YamlTabs;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -61,7 +62,9 @@ final class YamlReader {
                         .build();
         try {
             return new YamlReader(
-                            new Parse(settings).parseString(indentedWithSpaces(text)).iterator(),
+                            new Parse(settings)
+                                    .parseString(YamlTabs.normalize(indentedWithSpaces(text)))
+                                    .iterator(),
                             maxBytes)
                     .document();
         } catch (MarkedYamlEngineException malformed) {
