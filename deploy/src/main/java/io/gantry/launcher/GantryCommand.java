@@ -126,6 +126,7 @@ final class GantryCommand implements Runnable {
                         .toList();
         var commandLine = new CommandLine(new GantryCommand());
         (named.isEmpty() ? all : named).forEach(commandLine::addSubcommand);
+        commandLine.setExecutionStrategy(GantryCommand::execute);
         commandLine.setExecutionExceptionHandler(GantryCommand::explain);
         commandLine.getSubcommands().values().forEach(GantryCommand::addHelp);
         // Set on this command alone: subcommands keep the standard layout.
@@ -160,11 +161,35 @@ final class GantryCommand implements Runnable {
     }
 
     private static void addHelp(CommandLine subcommand) {
-        subcommand.getCommandSpec().mixinStandardHelpOptions(true);
+        CommandSpec command = subcommand.getCommandSpec().versionProvider(new VersionCommand());
+        if (!command.mixinStandardHelpOptions()) {
+            // The library expects its own mixin first, and would shift a method's arguments by two.
+            command.addMixin("help", CommandSpec.create().mixinStandardHelpOptions(true));
+        }
         subcommand.getSubcommands().values().forEach(GantryCommand::addHelp);
     }
 
     private static int explain(Exception failure, CommandLine command, ParseResult arguments) {
         return Explanation.give(failure, command.getErr());
+    }
+
+    /**
+     * Rejects arguments before a subcommand, which would ignore them and could call another
+     * installation.
+     */
+    private static int execute(ParseResult arguments) {
+        Integer help = CommandLine.executeHelpRequest(arguments);
+        if (help != null) {
+            return help;
+        }
+        for (ParseResult parent = arguments; parent.hasSubcommand(); parent = parent.subcommand()) {
+            if (!parent.matchedArgs().isEmpty()) {
+                throw new CommandLine.ParameterException(
+                        parent.commandSpec().commandLine(),
+                        "Put all arguments after %s."
+                                .formatted(parent.subcommand().commandSpec().name()));
+            }
+        }
+        return new CommandLine.RunLast().execute(arguments);
     }
 }

@@ -48,14 +48,6 @@ public final class TokenCommand implements Callable<Integer> {
             description = "lifetime of the token; at most 30 days (default: 1h)")
     private Duration lifetime = DEFAULT_LIFETIME;
 
-    /** A subcommand would ignore them, and could then call another installation. */
-    void rejectArguments() {
-        var line = Objects.requireNonNull(spec).commandLine();
-        if (!line.getParseResult().matchedArgs().isEmpty()) {
-            throw new ParameterException(line, "Put all arguments after list or revoke.");
-        }
-    }
-
     @Override
     public Integer call() {
         if (role.isEmpty()) {

@@ -7,7 +7,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -21,13 +20,13 @@ final class TokenCommands {
             mixinStandardHelpOptions = true,
             description = "List the valid join tokens, without their secrets.")
     static final class ListTokens implements Callable<Integer> {
-        @ParentCommand private TokenCommand parent = new TokenCommand();
+
         @Mixin private final JsonOption json = new JsonOption();
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
         @Override
         public Integer call() {
-            parent.rejectArguments();
+
             JsonNode tokens =
                     remote.open()
                             .api()
@@ -60,7 +59,7 @@ final class TokenCommands {
                 "Machines that have joined with it keep their access."
             })
     static final class Revoke implements Callable<Integer> {
-        @ParentCommand private TokenCommand parent = new TokenCommand();
+
         @Mixin private final RemoteOptions remote = new RemoteOptions();
 
         @Parameters(paramLabel = "TOKEN", description = "the token, or its id")
@@ -68,7 +67,7 @@ final class TokenCommands {
 
         @Override
         public Integer call() {
-            parent.rejectArguments();
+
             JsonNode reply =
                     remote.open()
                             .api()

@@ -48,7 +48,7 @@ public final class TasksCommand implements Callable<Integer> {
                 // What waits for a place is not running either.
                 case PENDING -> last.equals("PENDING") || last.equals("PROVISIONING");
                 // It counts as running in its service and cluster until it has stopped.
-                case RUNNING -> last.equals("RUNNING") || last.equals("DEPROVISIONING");
+                case RUNNING -> ALIVE.includes(task) && !PENDING.includes(task);
                 case STOPPED -> last.equals("STOPPED");
             };
         }
