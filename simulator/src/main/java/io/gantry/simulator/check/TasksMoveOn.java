@@ -2,12 +2,25 @@ package io.gantry.simulator.check;
 
 import static io.gantry.simulator.rule.Broken.unless;
 
+import io.gantry.control.services.ecs.core.state.LastStatus;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Status;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A task never goes back: not from RUNNING to PENDING, and not from its end to anything. */
+/** No status of a task or of its containers moves backwards. */
 final class TasksMoveOn implements Invariant {
+    /** The order of ECS's developer guide. */
+    private static final List<String> LIFECYCLE =
+            List.of(
+                    "PROVISIONING",
+                    "PENDING",
+                    "ACTIVATING",
+                    "RUNNING",
+                    "DEACTIVATING",
+                    "STOPPING",
+                    "DEPROVISIONING",
+                    "STOPPED");
 
     @Override
     public void applied(Step step) {
@@ -15,6 +28,11 @@ final class TasksMoveOn implements Invariant {
                 (was, now) -> {
                     if (was != null) {
                         check(was, now);
+                    }
+                    if (was != null
+                            && now != null
+                            && step.before().level() >= LastStatus.MONOTONIC_LEVEL) {
+                        checkDescribed(was, now);
                     }
                 });
         unless(
@@ -42,5 +60,23 @@ final class TasksMoveOn implements Invariant {
                 was.worker().equals(now.worker()) || was.last() == Status.PENDING,
                 "task %s runs on another machine than before",
                 was.id());
+    }
+
+    private static void checkDescribed(Task was, Task now) {
+        checkOrder(was, "lastStatus", LastStatus.of(was), LastStatus.of(now));
+        for (int i = 0; i < was.containers().size(); i++) {
+            Task.Container container = was.containers().get(i);
+            checkOrder(was, container.name(), container.last(), now.containers().get(i).last());
+        }
+    }
+
+    private static void checkOrder(Task task, String part, Enum<?> from, Enum<?> to) {
+        unless(
+                LIFECYCLE.indexOf(to.name()) >= LIFECYCLE.indexOf(from.name()),
+                "%s of task %s went from %s to %s",
+                part,
+                task.id(),
+                from,
+                to);
     }
 }

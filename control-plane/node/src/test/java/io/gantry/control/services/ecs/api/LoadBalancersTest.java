@@ -11,8 +11,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.WorkerId;
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.elb.core.TargetRow;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -252,6 +254,9 @@ class LoadBalancersTest extends BalancedFixture {
                                 assertThat(target.address()).isEqualTo("192.0.2.1");
                                 assertThat(target.port()).isEqualTo(port);
                             });
+            assertThat(tasks().getFirst().lastStatus())
+                    .isEqualTo(port == 32_768 ? "ACTIVATING" : "RUNNING");
+            report(INITIAL, true);
         }
     }
 
@@ -287,5 +292,18 @@ class LoadBalancersTest extends BalancedFixture {
         assertThat(service().taskSets().getFirst().stabilityStatusAsString())
                 .isEqualTo("STEADY_STATE");
         assertThat(service().taskSets().getFirst().loadBalancers()).containsExactly(balancer(BLUE));
+    }
+
+    @Test
+    void aDrainedTaskIsStoppingUntilItsAgentReports() {
+        serve(r -> r.desiredCount(1));
+        TargetRow target = targets().getFirst();
+        ecs.stopTask(r -> r.cluster("demo").task(target.owner()));
+        office.time.advance(Duration.ofSeconds(61));
+        office.submit(new Command.Tick());
+
+        assertThat(owner(target).lastStatus()).isEqualTo("STOPPING");
+        pass(1);
+        assertThat(owner(target).lastStatus()).isEqualTo("STOPPED");
     }
 }

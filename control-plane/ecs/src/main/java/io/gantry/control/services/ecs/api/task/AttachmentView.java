@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.api.task;
 
 import io.gantry.control.services.ebs.core.VolumeCopy;
 import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
+import io.gantry.control.services.ecs.core.state.LastStatus;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskVolume;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +78,7 @@ final class AttachmentView {
     private static String status(Task task) {
         return switch (LastStatus.of(task)) {
             case PROVISIONING -> "PRECREATED";
-            case PENDING, ACTIVATING, RUNNING, DEACTIVATING -> "ATTACHED";
+            case PENDING, ACTIVATING, RUNNING, DEACTIVATING, STOPPING -> "ATTACHED";
             case DEPROVISIONING -> "DETACHING";
             case STOPPED -> "DELETED";
         };

@@ -9,6 +9,7 @@ import io.gantry.control.services.ecs.core.schedule.HostGuarantees;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
 import io.gantry.control.services.ecs.core.state.Job;
+import io.gantry.control.services.ecs.core.state.LastStatus;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Task.Health;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;

@@ -268,6 +268,7 @@ public record Job(
                         null,
                         null,
                         false,
+                        null,
                         null);
         var task = new Task(id, origin, ask.tags(), begin, 1);
         if (end == null) {

@@ -42,6 +42,7 @@ public record Task(
                         null,
                         null,
                         false,
+                        null,
                         null);
         return new Task(id, origin, tags, begin, 1);
     }
@@ -325,6 +326,10 @@ public record Task(
     public Task on(WorkerId other) {
         return new Task(
                 TaskOf.NO_TASK, origin.on(other), tags, progress.protectedUntil(null), version);
+    }
+
+    Task withReached(LastStatus status) {
+        return with(progress.withReached(status));
     }
 
     private Task with(TaskProgress next) {

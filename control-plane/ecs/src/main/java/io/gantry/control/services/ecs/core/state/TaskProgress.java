@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     the epoch; null for never, as nearly all tasks are
  * @param lost whether its worker is lost; what runs in its place is not to run beside it
  * @param targets null unless it is, or should be, registered with a load balancer
+ * @param reached the earliest status that it may show; null if the other members suffice
  */
 public record TaskProgress(
         Status last,
@@ -23,7 +24,8 @@ public record TaskProgress(
         @Nullable String stoppedReason,
         @Nullable Long protectedUntil,
         boolean lost,
-        @Nullable TaskTargets targets) {
+        @Nullable TaskTargets targets,
+        @Nullable LastStatus reached) {
     public TaskProgress {
         containers = List.copyOf(containers);
     }
@@ -39,7 +41,8 @@ public record TaskProgress(
                 first ? reason : stoppedReason,
                 protectedUntil,
                 lost,
-                targets);
+                targets,
+                reached);
     }
 
     TaskProgress observed(Status status, List<Container> seen, TaskTimes seenTimes) {
@@ -52,12 +55,22 @@ public record TaskProgress(
                 stoppedReason,
                 protectedUntil,
                 lost,
-                targets);
+                targets,
+                reached);
     }
 
     TaskProgress protectedUntil(@Nullable Long millis) {
         return new TaskProgress(
-                last, desired, containers, times, stopCode, stoppedReason, millis, lost, targets);
+                last,
+                desired,
+                containers,
+                times,
+                stopCode,
+                stoppedReason,
+                millis,
+                lost,
+                targets,
+                reached);
     }
 
     TaskProgress lost(boolean now) {
@@ -70,7 +83,8 @@ public record TaskProgress(
                 stoppedReason,
                 protectedUntil,
                 now,
-                targets);
+                targets,
+                reached);
     }
 
     TaskProgress withTargets(@Nullable TaskTargets next) {
@@ -83,6 +97,21 @@ public record TaskProgress(
                 stoppedReason,
                 protectedUntil,
                 lost,
-                next);
+                next,
+                reached);
+    }
+
+    TaskProgress withReached(LastStatus status) {
+        return new TaskProgress(
+                last,
+                desired,
+                containers,
+                times,
+                stopCode,
+                stoppedReason,
+                protectedUntil,
+                lost,
+                targets,
+                status);
     }
 }

@@ -25,6 +25,7 @@ import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
+import io.gantry.control.services.ecs.core.state.LastStatus;
 import io.gantry.control.services.ecs.core.state.Priority;
 import io.gantry.control.services.ecs.core.state.Provision;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -335,6 +336,9 @@ final class TaskEdits {
         boolean stops = before.alive() && !after.alive();
         Task next = stops ? edit.protections().ended(after) : after;
         next = new RegistryEdits(edit).reconcile(before, edit.targets().reconcile(next));
+        if (edit.tx.level() >= LastStatus.MONOTONIC_LEVEL) {
+            next = LastStatus.advance(before, next);
+        }
         store(before, next.counted(), edit.worker(after.worker()));
         if (stops) {
             removeFromOwners(before);

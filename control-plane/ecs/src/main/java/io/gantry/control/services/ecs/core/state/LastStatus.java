@@ -1,26 +1,44 @@
-package io.gantry.control.services.ecs.api.task;
-
-import io.gantry.control.services.ecs.core.state.Job;
-import io.gantry.control.services.ecs.core.state.Task;
-import io.gantry.control.services.ecs.core.state.TaskTargets;
+package io.gantry.control.services.ecs.core.state;
 
 /**
- * The {@code lastStatus} of a task, derived from its stored status and its containers.
+ * The {@code lastStatus} of a task, derived from its stored status and its containers. It only
+ * moves forward.
  *
  * @see <a
  *     href="https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-lifecycle-explanation.html">Task
  *     lifecycle</a>
  */
-enum LastStatus {
+public enum LastStatus {
     PROVISIONING,
     PENDING,
     ACTIVATING,
     RUNNING,
     DEACTIVATING,
+    STOPPING,
     DEPROVISIONING,
     STOPPED;
 
-    static LastStatus of(Task task) {
+    /** The feature level from which tasks store the status that they have reached. */
+    public static final int MONOTONIC_LEVEL = 3;
+
+    public static LastStatus of(Task task) {
+        LastStatus derived = derive(task);
+        LastStatus reached = task.progress().reached();
+        return reached != null && reached.compareTo(derived) > 0 ? reached : derived;
+    }
+
+    /**
+     * Returns {@code after} with a status that is not behind that of {@code before}. Targets alone
+     * would move it back when they are registered again, or have drained.
+     */
+    public static Task advance(Task before, Task after) {
+        LastStatus shown = of(before);
+        return of(after).compareTo(shown) >= 0
+                ? after
+                : after.withReached(shown == DEACTIVATING ? STOPPING : shown);
+    }
+
+    private static LastStatus derive(Task task) {
         if (!task.alive()) {
             return STOPPED;
         }
