@@ -2,6 +2,7 @@ package io.gantry.launcher.task;
 
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.HostGuarantee;
+import io.gantry.common.model.ImageFallback;
 import io.gantry.launcher.text.ForeignArns;
 import io.gantry.launcher.text.ShortText;
 import io.gantry.launcher.text.Table;
@@ -50,6 +51,16 @@ record Timeline(List<Step> steps) {
             }
         }
         add(steps, task.pullStartedAt(), "pull of images started");
+        for (var attribute : task.attributes()) {
+            ImageFallback fallback = ImageFallback.ofAttribute(attribute.name());
+            if (fallback != null) {
+                add(
+                        steps,
+                        task.pullStoppedAt(),
+                        "%s: using the worker's copy of the image, as %s"
+                                .formatted(attribute.value(), fallback.description()));
+            }
+        }
         add(steps, task.pullStoppedAt(), "pull of images stopped");
         add(steps, task.startedAt(), "started");
         add(steps, task.stoppingAt(), "stopping" + reason(task));

@@ -123,4 +123,21 @@ final class TimelineTest {
         Task single = STOPPED.toBuilder().group("family:web").build();
         assertThat(DrainCommand.ofServices(List.of(single, STOPPED, single))).isEqualTo(1);
     }
+
+    @Test
+    void anImageFallbackIsPartOfThePull() {
+        Task task =
+                STOPPED.toBuilder()
+                        .attributes(
+                                Attribute.builder()
+                                        .name("gantry.cached-image.unreachable")
+                                        .value("web")
+                                        .build())
+                        .build();
+        assertThat(Timeline.of(task, List.of()).steps())
+                .extracting(Timeline.Step::what)
+                .containsSequence(
+                        "web: using the worker's copy of the image, as its registry was unreachable",
+                        "pull of images stopped");
+    }
 }

@@ -125,6 +125,7 @@ final class Inheritance {
                 new Checkup(health(seen), null, null, null),
                 digest,
                 new Told(over ? TaskStatus.STOPPED : TaskStatus.RUNNING, digest, bindings),
+                null,
                 null);
     }
 

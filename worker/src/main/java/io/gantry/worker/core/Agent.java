@@ -60,8 +60,11 @@ public final class Agent {
             return switch (event) {
                 case AgentEvent.Assigned(var task) -> assigned(state, task);
                 case AgentEvent.Restarted(var found) -> restarted(state, found);
-                case AgentEvent.Pulled(var key, var digest) ->
-                        change(state, key, (task, container) -> pulled(task, container, digest));
+                case AgentEvent.Pulled image ->
+                        change(
+                                state,
+                                image.key(),
+                                (task, container) -> pulled(task, container, image));
                 case AgentEvent.Created(var key, var id) ->
                         change(state, key, (task, container) -> created(task, container, id));
                 case AgentEvent.Started(var key, var facts) ->
@@ -188,9 +191,10 @@ public final class Agent {
         }
 
         private LocalTask pulled(
-                LocalTask task, LocalContainer container, @Nullable String digest) {
+                LocalTask task, LocalContainer container, AgentEvent.Pulled image) {
             return container.is(Phase.PULLING)
-                    ? task.pullStopped(nowMillis).with(container.pulled(digest))
+                    ? task.pullStopped(nowMillis)
+                            .with(container.pulled(image.imageDigest(), image.fallback()))
                     : task;
         }
 

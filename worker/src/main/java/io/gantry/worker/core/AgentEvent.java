@@ -1,6 +1,7 @@
 package io.gantry.worker.core;
 
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.model.ImageFallback;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,12 @@ public sealed interface AgentEvent {
     }
 
     /** The image is on this machine. */
-    record Pulled(ContainerKey key, @Nullable String imageDigest) implements AgentEvent {}
+    record Pulled(ContainerKey key, @Nullable String imageDigest, @Nullable ImageFallback fallback)
+            implements AgentEvent {
+        public Pulled(ContainerKey key, @Nullable String imageDigest) {
+            this(key, imageDigest, null);
+        }
+    }
 
     /** The container exists and has not begun. */
     record Created(ContainerKey key, String runtimeId) implements AgentEvent {}

@@ -1,6 +1,7 @@
 package io.gantry.worker.core;
 
 import io.gantry.common.acs.AcsContainer;
+import io.gantry.common.model.ImageFallback;
 import io.gantry.worker.core.AgentEvent.Health;
 import io.gantry.worker.core.FoundContainer.Exit;
 import java.util.List;
@@ -20,7 +21,8 @@ public record LocalContainer(
         Checkup checkup,
         @Nullable String imageDigest,
         Told told,
-        @Nullable Long retryAtMillis) {
+        @Nullable Long retryAtMillis,
+        @Nullable ImageFallback imageFallback) {
 
     public LocalContainer {
         // A record that an earlier version wrote does not have it: all is told once more.
@@ -97,7 +99,7 @@ public record LocalContainer(
 
     static LocalContainer of(AcsContainer spec) {
         return new LocalContainer(
-                spec, Phase.NEW, Run.NONE, Checkup.NONE, null, Told.NOTHING, null);
+                spec, Phase.NEW, Run.NONE, Checkup.NONE, null, Told.NOTHING, null, null);
     }
 
     public @Nullable String runtimeId() {
@@ -182,8 +184,8 @@ public record LocalContainer(
         return at(next, run);
     }
 
-    LocalContainer pulled(@Nullable String digest) {
-        return new LocalContainer(spec, Phase.WAITING, run, checkup, digest, told, null);
+    LocalContainer pulled(@Nullable String digest, @Nullable ImageFallback fallback) {
+        return new LocalContainer(spec, Phase.WAITING, run, checkup, digest, told, null, fallback);
     }
 
     LocalContainer created(String id) {
@@ -217,17 +219,26 @@ public record LocalContainer(
     LocalContainer withHealth(
             Health health, @Nullable String output, @Nullable Integer exitCode, long nowMillis) {
         var latest = new Checkup(health, nowMillis, output, exitCode);
-        return new LocalContainer(spec, phase, run, latest, imageDigest, told, retryAtMillis);
+        return new LocalContainer(
+                spec, phase, run, latest, imageDigest, told, retryAtMillis, imageFallback);
     }
 
     LocalContainer told(Told news) {
-        return new LocalContainer(spec, phase, run, checkup, imageDigest, news, retryAtMillis);
+        return new LocalContainer(
+                spec, phase, run, checkup, imageDigest, news, retryAtMillis, imageFallback);
     }
 
     /** Still running although asked to stop; asked again at the given time. */
     LocalContainer stopFailed(String error, long retryAt) {
         return new LocalContainer(
-                spec, phase, run.because(error), checkup, imageDigest, told, retryAt);
+                spec,
+                phase,
+                run.because(error),
+                checkup,
+                imageDigest,
+                told,
+                retryAt,
+                imageFallback);
     }
 
     /** The same with everything that time is counted from, after the clock was set. */
@@ -235,10 +246,12 @@ public record LocalContainer(
         RuntimeFacts facts = facts();
         Run latest = facts == null ? run : run.with(facts.shifted(millis));
         Long retryAt = retryAtMillis == null ? null : retryAtMillis + millis;
-        return new LocalContainer(spec, phase, latest, checkup, imageDigest, told, retryAt);
+        return new LocalContainer(
+                spec, phase, latest, checkup, imageDigest, told, retryAt, imageFallback);
     }
 
     private LocalContainer at(Phase next, Run latest) {
-        return new LocalContainer(spec, next, latest, checkup, imageDigest, told, null);
+        return new LocalContainer(
+                spec, next, latest, checkup, imageDigest, told, null, imageFallback);
     }
 }

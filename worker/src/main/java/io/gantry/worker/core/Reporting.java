@@ -1,8 +1,10 @@
 package io.gantry.worker.core;
 
+import io.gantry.common.model.ImageFallback;
 import io.gantry.worker.core.TaskReport.ContainerReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the control plane must be told about a task, and when. One report at a time per task. */
@@ -82,7 +84,7 @@ final class Reporting {
         List<ContainerReport> changed =
                 task.containers().stream()
                         .filter(LocalContainer::unreported)
-                        .map(Reporting::of)
+                        .flatMap(Reporting::entries)
                         .toList();
         TaskReport report =
                 new TaskReport(
@@ -96,6 +98,22 @@ final class Reporting {
                         task.executionStoppedAtMillis());
         actions.add(new AgentAction.Report(report));
         return task.sending(report);
+    }
+
+    private static Stream<ContainerReport> entries(LocalContainer container) {
+        ImageFallback fallback = container.imageFallback();
+        return fallback == null || container.told().status() != TaskStatus.PENDING
+                ? Stream.of(of(container))
+                : Stream.of(
+                        of(container),
+                        new ContainerReport(
+                                container.name(),
+                                null,
+                                container.status(),
+                                null,
+                                fallback.attribute(),
+                                null,
+                                List.of()));
     }
 
     private static ContainerReport of(LocalContainer container) {

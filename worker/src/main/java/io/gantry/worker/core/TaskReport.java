@@ -1,5 +1,6 @@
 package io.gantry.worker.core;
 
+import io.gantry.common.model.ImageFallback;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,13 @@ public record TaskReport(
     /** Whether the task has stopped with an error, of its own or of a container. */
     public boolean isFailure() {
         return status == TaskStatus.STOPPED
-                && (reason != null || containers.stream().anyMatch(each -> each.reason() != null));
+                && (reason != null
+                        || containers.stream()
+                                .anyMatch(
+                                        each ->
+                                                each.reason() != null
+                                                        && ImageFallback.ofAttribute(each.reason())
+                                                                == null));
     }
 
     /** One container of a report. */

@@ -2,25 +2,25 @@ package io.gantry.worker.docker;
 
 import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.core.AgentAction;
+import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
+import io.gantry.worker.docker.FargateImages.Resolved;
+import io.gantry.worker.docker.FargateImages.Source;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ImageSource;
 import io.gantry.worker.runtime.NamedFailureException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Pulls a container's image from the installation's registry, from a mirror, or from where its name
  * says. The engine knows the image by the name that it was pulled under.
  */
 final class ContainerImages {
-    private static final Logger log = LoggerFactory.getLogger(ContainerImages.class);
 
     private final DockerImages images;
     private final ContainerNeeds needs;
@@ -33,53 +33,66 @@ final class ContainerImages {
         this.mirrors = mirrors;
     }
 
-    /** Pulls the image; returns its digest in its registry, if it came from one. */
-    @Nullable String pull(AgentAction.Pull order) throws IOException, InterruptedException {
+    AgentEvent.Pulled pull(AgentAction.Pull order) throws IOException, InterruptedException {
         return pull(order, needs.installationImage(order.task(), order.container()));
     }
 
-    private @Nullable String pull(AgentAction.Pull order, List<ImageSource> own)
+    private AgentEvent.Pulled pull(AgentAction.Pull order, List<ImageSource> own)
             throws IOException, InterruptedException {
-        String image = String.valueOf(order.container().image());
-        NamedFailureException first = null;
-        for (ImageSource source : own.isEmpty() ? mirrored(image) : own) {
-            try {
-                return pull(
-                        order.key(),
-                        source.image(),
-                        source::login,
-                        own.isEmpty() ? ImageAccess.SHARED : ImageAccess.AUTHORIZED);
-            } catch (NamedFailureException failure) {
-                log.atWarn()
-                        .addKeyValue("image", source.image())
-                        .addKeyValue("error", failure.getMessage())
-                        .log("pull from this source failed");
-                first = first == null ? failure : first;
-            }
-        }
-        if (first != null && !own.isEmpty()) {
-            throw first;
-        }
-        return pull(
-                order.key(),
-                image,
-                () -> needs.login(order.task(), order.container()),
-                ImageAccess.of(order.task(), order.container(), needs.installationRegistries()));
+        List<Source> sources = sources(order, own);
+        Resolved resolved =
+                order.task().onFargate()
+                        ? new FargateImages(images).resolve(sources)
+                        : provide(sources);
+        pulledAs.put(order.key(), resolved.image());
+        return new AgentEvent.Pulled(order.key(), resolved.digest(), resolved.fallback());
     }
 
-    private @Nullable String pull(
-            ContainerKey key, String image, DockerImages.LoginSource login, ImageAccess access)
-            throws IOException, InterruptedException {
-        String digest = images.provide(image, login, access);
-        pulledAs.put(key, image);
-        return digest;
+    private List<Source> sources(AgentAction.Pull order, List<ImageSource> own) {
+        if (!own.isEmpty()) {
+            return own.stream()
+                    .map(
+                            node ->
+                                    new Source(
+                                            node.image(),
+                                            node::login,
+                                            ImageAccess.AUTHORIZED,
+                                            false))
+                    .toList();
+        }
+        String image = String.valueOf(order.container().image());
+        var sources = new ArrayList<>(mirrored(image));
+        sources.add(
+                new Source(
+                        image,
+                        () -> needs.login(order.task(), order.container()),
+                        ImageAccess.of(
+                                order.task(), order.container(), needs.installationRegistries()),
+                        false));
+        return sources;
+    }
+
+    /** Follows the worker's pull behaviour. */
+    private Resolved provide(List<Source> sources) throws IOException, InterruptedException {
+        var failures = new ArrayList<NamedFailureException>();
+        for (Source source : sources) {
+            try {
+                return new Resolved(
+                        source.image(),
+                        images.provide(source.image(), source.login(), source.access()),
+                        null);
+            } catch (NamedFailureException failure) {
+                source.addFailure(failure, failures);
+            }
+        }
+        throw failures.getFirst();
     }
 
     /** A mirror never gets the task's login, which is for another registry. */
-    private List<ImageSource> mirrored(String image) {
+    private List<Source> mirrored(String image) {
         return mirrors.stream()
                 .flatMap(mirror -> Stream.ofNullable(mirror.referenceOf(image)))
-                .map(reference -> new ImageSource(reference, null))
+                .map(reference -> new Source(reference, () -> null, ImageAccess.SHARED, true))
                 .toList();
     }
 

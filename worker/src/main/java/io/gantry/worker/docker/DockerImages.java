@@ -60,7 +60,65 @@ final class DockerImages {
     }
 
     /** Who sees what depends on who asks, so another user's pull does not count. */
-    private record Flight(String image, @Nullable RegistryLogin login, ImageAccess access) {}
+    private record Flight(
+            String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy) {}
+
+    /**
+     * The engine's copy of an image.
+     *
+     * @param digest null unless it is known to be from the registry that its name says
+     * @param local it is known not to be from there
+     * @param preferred the pull behaviour says to use it without a pull
+     */
+    record Copy(
+            String id,
+            @Nullable String digest,
+            boolean local,
+            boolean preferred,
+            boolean needsLogin) {}
+
+    /** The copy that a task may use; null if there is none. */
+    @Nullable Copy copyOf(String image, ImageAccess access) {
+        InspectImageResponse here = inspect(image);
+        ImageAccess.Use use = useOf(image, here, access);
+        if (here == null || behavior == PullBehavior.ALWAYS || use == ImageAccess.Use.DENIED) {
+            return null;
+        }
+        boolean local =
+                ImageName.of(image).digestAmong(here.getRepoDigests()) == null
+                        && !memory.wasPulled(id(here), image);
+        return new Copy(
+                id(here),
+                cachedDigest(image, here),
+                local,
+                isGoodEnough(image),
+                use == ImageAccess.Use.WITH_LOGIN);
+    }
+
+    void markUsed(Copy copy) {
+        memory.used(copy.id(), System.currentTimeMillis());
+    }
+
+    /**
+     * Pulls what the name means now, and returns its digest.
+     *
+     * @param hasCopy whether to give up on an unreachable registry after one attempt
+     */
+    @Nullable String resolve(
+            String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy)
+            throws InterruptedException {
+        boolean joins =
+                underWay.keySet().stream()
+                        .anyMatch(
+                                flight ->
+                                        flight.image().equals(image)
+                                                && (login == null || login.equals(flight.login())));
+        if (joins && ImageName.of(image).digest() == null) {
+            // The pull that this joins may have read the tag before it moved.
+            var _ = pullWithLogins(image, login, access, hasCopy);
+        }
+        return pullWithLogins(image, login, access, hasCopy);
+    }
 
     /** Makes sure of the image; returns its digest in its registry, if it came from one. */
     @Nullable String provide(String image, LoginSource source, ImageAccess access)
@@ -77,7 +135,11 @@ final class DockerImages {
         }
         RegistryLogin asked = source.login();
         try {
-            return pullWithLogins(image, asked, access);
+            return pullWithLogins(
+                    image,
+                    asked,
+                    access,
+                    behavior != PullBehavior.ALWAYS && use != ImageAccess.Use.DENIED);
         } catch (NamedFailureException failure) {
             if (here == null
                     || behavior == PullBehavior.ALWAYS
@@ -110,19 +172,19 @@ final class DockerImages {
 
     /** Tries the task's login, then that of the engine. */
     private @Nullable String pullWithLogins(
-            String image, @Nullable RegistryLogin ofTask, ImageAccess access)
+            String image, @Nullable RegistryLogin ofTask, ImageAccess access, boolean hasCopy)
             throws InterruptedException {
         if (ofTask == null) {
-            return pullWithOthers(new Flight(image, engineLogin(image), access));
+            return pullWithOthers(new Flight(image, engineLogin(image), access, hasCopy));
         }
         try {
-            return pullWithOthers(new Flight(image, ofTask, access));
+            return pullWithOthers(new Flight(image, ofTask, access, hasCopy));
         } catch (NamedFailureException failure) {
             RegistryLogin ofEngine = PullErrors.isDenied(failure) ? engineLogin(image) : null;
             if (ofEngine == null) {
                 throw failure;
             }
-            return pullWithOthers(new Flight(image, ofEngine, access));
+            return pullWithOthers(new Flight(image, ofEngine, access, hasCopy));
         }
     }
 
@@ -232,7 +294,7 @@ final class DockerImages {
                 } catch (IOException | RuntimeException failure) {
                     if (attempt >= settings.attempts()
                             || !PullErrors.mayPass(failure)
-                            || (PullErrors.isUnreachable(failure) && hasFallback(flight))) {
+                            || (PullErrors.isUnreachable(failure) && flight.hasCopy())) {
                         throw failure;
                     }
                     log.atWarn()
@@ -248,12 +310,6 @@ final class DockerImages {
         } finally {
             slots.release();
         }
-    }
-
-    private boolean hasFallback(Flight flight) {
-        return behavior != PullBehavior.ALWAYS
-                && useOf(flight.image(), inspect(flight.image()), flight.access())
-                        != ImageAccess.Use.DENIED;
     }
 
     private @Nullable String pull(Flight flight) throws IOException, InterruptedException {

@@ -274,10 +274,10 @@ public final class DockerRuntime implements ContainerRuntime {
                 order.key(),
                 Stage.PULL,
                 () -> {
-                    String digest = images.pull(order);
+                    AgentEvent.Pulled pulled = images.pull(order);
                     // Waits for them here, as only a few containers are created at a time.
                     volumes.mount(order.key().taskArn());
-                    events.accept(new AgentEvent.Pulled(order.key(), digest));
+                    events.accept(pulled);
                 });
     }
 

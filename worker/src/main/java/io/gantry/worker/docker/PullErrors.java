@@ -28,6 +28,10 @@ final class PullErrors {
                     "dial (tcp|udp)|no such host|no route to host|network is unreachable|connection refused"
                             + "|i/o timeout|tls handshake timeout|client\\.timeout exceeded"
                             + "|context deadline exceeded|timed out after waiting");
+    // A proxy in front of a registry that is down, or a connection that broke.
+    private static final Pattern UNAVAILABLE =
+            Pattern.compile(
+                    "bad gateway|service unavailable|gateway time-?out|connection reset|: eof\\b");
     private static final int CLIENT_ERRORS = 400;
     private static final int SERVER_ERRORS = 500;
     private static final int TOO_MANY = 429;
@@ -43,6 +47,13 @@ final class PullErrors {
     /** Whether the registry gave no answer at all. */
     static boolean isUnreachable(Exception failure) {
         return UNREACHABLE.matcher(words(failure).toLowerCase(Locale.ROOT)).find();
+    }
+
+    /** Whether the registry is down, as opposed to having rejected the pull. */
+    static boolean isOutage(Exception failure) {
+        return !isDenied(failure)
+                && (isUnreachable(failure)
+                        || UNAVAILABLE.matcher(words(failure).toLowerCase(Locale.ROOT)).find());
     }
 
     static boolean mayPass(Exception failure) {

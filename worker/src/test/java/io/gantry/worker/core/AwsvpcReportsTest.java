@@ -3,6 +3,7 @@ package io.gantry.worker.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.model.ImageFallback;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,5 +29,17 @@ final class AwsvpcReportsTest {
         assertThat(scenario.reports())
                 .extracting(report -> report.status().name())
                 .containsExactly("PENDING", "RUNNING", "RUNNING", "STOPPED");
+    }
+
+    @Test
+    void anImageFallbackIsReportedOnceAfterTheContainersOwnEntry() {
+        scenario.assign(Scenario.task("t", Scenario.container("web").build()));
+        scenario.take(new AgentEvent.Pulled(Scenario.key("t", "web"), null, ImageFallback.LOCAL));
+        scenario.created("t", "web").started("t", "web");
+        assertThat(scenario.onlyReport().containers())
+                .extracting(TaskReport.ContainerReport::reason)
+                .containsExactly(null, "gantry.cached-image.local");
+        assertThat(scenario.acknowledge("t").exited("t", "web", 0).lastReport().containers())
+                .hasSize(1);
     }
 }

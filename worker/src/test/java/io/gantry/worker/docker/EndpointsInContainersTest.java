@@ -243,6 +243,7 @@ final class EndpointsInContainersTest {
                         new LocalContainer.Checkup(AgentEvent.Health.UNKNOWN, null, null, null),
                         null,
                         new LocalContainer.Told(TaskStatus.RUNNING, null, List.of()),
+                        null,
                         null);
         state =
                 AgentState.of(

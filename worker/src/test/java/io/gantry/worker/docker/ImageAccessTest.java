@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.dockerjava.api.DockerClient;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.model.ImageFallback;
 import io.gantry.worker.core.AgentAction;
+import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.ImageSource;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +44,8 @@ final class ImageAccessTest {
     private EngineAuth auth = EngineAuth.NONE;
     private List<ImageSource> authorized = List.of();
     private boolean mayReadLogin = true;
+    private String launchType = "EC2";
+    private List<RegistryMirror> mirrors = List.of();
 
     ImageAccessTest() throws IOException {}
 
@@ -93,7 +98,7 @@ final class ImageAccessTest {
     }
 
     /** Each pull is that of a worker that has just restarted. */
-    private void pull(String image, String account, String secret) throws Exception {
+    private AgentEvent.Pulled pull(String image, String account, String secret) throws Exception {
         var settings =
                 new ImageSettings(
                         directory.resolve("images.json"),
@@ -119,11 +124,12 @@ final class ImageAccessTest {
                                 "arn:aws:ecs:us-east-1:" + account.repeat(12) + ":task/demo/t1",
                                 "web",
                                 "1")
+                        .launchType(launchType)
                         .containers(List.of(container))
                         .build();
         var images =
                 new DockerImages(client, behavior, settings, new ImageMemory(settings.memory()));
-        new ContainerImages(images, new Needs(), List.of())
+        return new ContainerImages(images, new Needs(), mirrors)
                 .pull(new AgentAction.Pull(new ContainerKey(task.arn(), "web"), task, container));
     }
 
@@ -216,5 +222,80 @@ final class ImageAccessTest {
                         """
     {"images": [{"id": "1", "names": ["app:1"], "ours": true, "pulledAtMillis": 1, "usedAtMillis": 1}]}""");
         assertThat(new ImageMemory(file).knows("app:1")).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DEFAULT", "ONCE", "PREFER_CACHED"})
+    void aFargateTaskResolvesItsTagAndFallsBackOnlyInAnOutage(PullBehavior chosen)
+            throws Exception {
+        behavior = chosen;
+        launchType = "FARGATE";
+        cache("team/app", List.of(PRIVATE));
+        pull(PRIVATE, "1", null);
+        engine.on(PULL, FakeEngine.text(200, "{\"status\": \"Digest: sha256:moved\"}"));
+        var moved = pull(PRIVATE, "1", null);
+        assertThat(moved.imageDigest()).isEqualTo("sha256:moved");
+        assertThat(moved.fallback()).isNull();
+
+        for (String outage : List.of(DOWN, "503 Service Unavailable")) {
+            failPulls(outage);
+            assertThat(pull(PRIVATE, "1", null).fallback()).isEqualTo(ImageFallback.UNREACHABLE);
+        }
+        for (String rejection :
+                List.of("pull access denied", "manifest unknown", "toomanyrequests")) {
+            failPulls(rejection);
+            assertDenied(PRIVATE, "1", null);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DEFAULT", "ONCE", "PREFER_CACHED"})
+    void aFargateTaskRunsALocalBuildWithoutAPull(PullBehavior chosen) throws Exception {
+        behavior = chosen;
+        launchType = "FARGATE";
+        mirrors = List.of(RegistryMirror.parse("docker.io=mirror.test"));
+        cache("team/app", List.of("built:1"));
+
+        assertThat(pull("built:1", "1", null).fallback()).isEqualTo(ImageFallback.LOCAL);
+        assertThat(engine.count(PULL)).isZero();
+    }
+
+    @Test
+    void aFargateTaskGetsNoPrivateCopyWithoutItsLogin() throws Exception {
+        behavior = PullBehavior.PREFER_CACHED;
+        launchType = "FARGATE";
+        cache("team/app", List.of(PRIVATE, ID, "team/app" + DIGEST));
+        pull(PRIVATE, "1", "login");
+        failPulls(DOWN);
+        for (String image : List.of(PRIVATE, ID, "team/app" + DIGEST)) {
+            mayReadLogin = true;
+            assertDenied(image, "2", "login");
+            mayReadLogin = false;
+            assertThatThrownBy(() -> pull(image, "1", "login")).hasMessage("the secret is denied");
+        }
+    }
+
+    @Test
+    void aNodeThatIsDownHidesNeitherAnothersImageNorItsDenial() throws Exception {
+        launchType = "FARGATE";
+        String image = NODE + "/app:1";
+        cache(NODE + "/app", List.of(image, "live.test/app:1"));
+        var login = new RegistryLogin("AWS", "token", null);
+        authorized =
+                List.of(new ImageSource(image, login), new ImageSource("live.test/app:1", login));
+        var live =
+                new AtomicReference<>(
+                        FakeEngine.text(200, "{\"status\": \"Digest: sha256:moved\"}"));
+        engine.on(
+                PULL,
+                exchange ->
+                        (exchange.getRequestURI().getQuery().contains("live.test")
+                                        ? live.get()
+                                        : FakeEngine.text(500, DOWN))
+                                .to(exchange));
+
+        assertThat(pull(image, "1", null).imageDigest()).isEqualTo("sha256:moved");
+        live.set(FakeEngine.text(500, "denied"));
+        assertDenied(image, "1", null);
     }
 }

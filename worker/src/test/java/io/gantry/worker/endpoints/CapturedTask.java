@@ -148,6 +148,7 @@ final class CapturedTask {
                 checkup,
                 null,
                 new LocalContainer.Told(TaskStatus.RUNNING, null, List.of()),
+                null,
                 null);
     }
 }

@@ -125,6 +125,7 @@ final class StreamServiceTest {
                 new Checkup(Health.UNKNOWN, null, null, null),
                 null,
                 new LocalContainer.Told(TaskStatus.PENDING, null, List.of()),
+                null,
                 null);
     }
 

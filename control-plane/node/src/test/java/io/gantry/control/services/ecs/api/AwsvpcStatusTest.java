@@ -87,4 +87,27 @@ class AwsvpcStatusTest extends AwsvpcFixture {
         report(task, "RUNNING", "STOPPED");
         assertThat(describe(task).lastStatus()).isEqualTo("RUNNING");
     }
+
+    @Test
+    void anImageFallbackIsAnAttributeAndNoReason() {
+        worker("us-east-1a");
+        Task task = run(1, in(A)).tasks().getFirst();
+        ecs.submitTaskStateChange(
+                r ->
+                        r.cluster("demo")
+                                .task(task.taskArn())
+                                .status("RUNNING")
+                                .containers(
+                                        c -> c.containerName("main").status("RUNNING"),
+                                        c ->
+                                                c.containerName("main")
+                                                        .reason(
+                                                                "gantry.cached-image.unreachable")));
+        report(task, "STOPPED", "STOPPED");
+
+        assertThat(describe(task).attributes())
+                .extracting(each -> each.name() + '=' + each.value())
+                .contains("gantry.cached-image.unreachable=main");
+        assertThat(describe(task).containers().getFirst().reason()).isNull();
+    }
 }

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.api.task;
 
 import io.gantry.common.model.HostGuarantee;
+import io.gantry.common.model.ImageFallback;
 import io.gantry.control.services.ecs.api.common.EcsArns;
 import io.gantry.control.services.ecs.api.common.Views;
 import io.gantry.control.services.ecs.api.definition.Overrides;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.Attribute;
 import software.amazon.awssdk.services.ecs.model.Connectivity;
@@ -144,6 +146,17 @@ public final class TaskView {
         }
         for (HostGuarantee missing : HostGuarantees.notEnforced(state, task, worker)) {
             attributes.add(Attribute.builder().name(missing.notEnforcedAttribute()).build());
+        }
+        for (ImageFallback fallback : ImageFallback.values()) {
+            String containers =
+                    task.containers().stream()
+                            .filter(each -> each.imageFallback() == fallback)
+                            .map(Task.Container::name)
+                            .collect(Collectors.joining(" "));
+            if (!containers.isEmpty()) {
+                attributes.add(
+                        Attribute.builder().name(fallback.attribute()).value(containers).build());
+            }
         }
         return attributes;
     }

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.state;
 
+import io.gantry.common.model.ImageFallback;
 import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import java.util.List;
@@ -95,7 +96,8 @@ public record Task(
             @Nullable String runtimeId,
             @Nullable String imageDigest,
             List<NetworkBinding> bindings,
-            Health health) {
+            Health health,
+            @Nullable ImageFallback imageFallback) {
         public Container {
             bindings = List.copyOf(bindings);
         }
@@ -103,7 +105,17 @@ public record Task(
         /** A container that nothing is known of yet. */
         public static Container placed(String name, UUID id, boolean essential, Health health) {
             return new Container(
-                    name, id, essential, Status.PENDING, null, null, null, null, List.of(), health);
+                    name,
+                    id,
+                    essential,
+                    Status.PENDING,
+                    null,
+                    null,
+                    null,
+                    null,
+                    List.of(),
+                    health,
+                    null);
         }
 
         public Container stopped() {
@@ -117,7 +129,8 @@ public record Task(
                     runtimeId,
                     imageDigest,
                     bindings,
-                    health);
+                    health,
+                    imageFallback);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.common.model.ImageFallback;
 import io.gantry.common.model.TaskId;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Reply.Cause;
@@ -74,12 +75,22 @@ final class ObservationEdits {
                 || !before.times().equals(after.times());
     }
 
-    private static Container merged(Container known, Observation seen) {
+    private Container merged(Container known, Observation seen) {
         return seen.containers().stream()
                 .filter(each -> each.name().equals(known.name()))
                 .findFirst()
-                .map(news -> merged(known, news))
+                .map(news -> merged(known, news, imageFallback(known, seen)))
                 .orElse(known);
+    }
+
+    private @Nullable ImageFallback imageFallback(Container known, Observation seen) {
+        for (ContainerSeen each : seen.containers()) {
+            ImageFallback fallback = ImageFallback.ofAttribute(each.reason());
+            if (fallback != null && each.name().equals(known.name()) && edit.tx.level() >= 3) {
+                return fallback;
+            }
+        }
+        return known.imageFallback();
     }
 
     /**
@@ -88,7 +99,8 @@ final class ObservationEdits {
      * behind in its status has been overtaken all the same, and only adds what is missing. The end
      * of a container is told once.
      */
-    private static Container merged(Container known, ContainerSeen seen) {
+    private static Container merged(
+            Container known, ContainerSeen seen, @Nullable ImageFallback fallback) {
         boolean over = known.last() == Status.STOPPED;
         boolean late = seen.status() != null && seen.status().compareTo(known.last()) < 0;
         return new Container(
@@ -103,7 +115,8 @@ final class ObservationEdits {
                 late
                         ? known.bindings()
                         : Objects.requireNonNullElse(seen.bindings(), known.bindings()),
-                Objects.requireNonNullElse(seen.health(), known.health()));
+                Objects.requireNonNullElse(seen.health(), known.health()),
+                fallback);
     }
 
     private static <T> @Nullable T latest(
