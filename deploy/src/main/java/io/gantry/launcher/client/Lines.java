@@ -1,5 +1,6 @@
 package io.gantry.launcher.client;
 
+import io.gantry.common.io.Utf8;
 import io.gantry.common.stream.Channel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public final class Lines implements OpenStream.Sink {
                 line.write(prefix);
             }
             line.write(each);
-            if (each == '\n' || line.size() > LONGEST_LINE_BYTES) {
+            if (each == '\n' || isFull(line)) {
                 line.writeTo(whole);
                 if (each != '\n') {
                     whole.write('\n');
@@ -54,5 +55,11 @@ public final class Lines implements OpenStream.Sink {
                 each.getValue().reset();
             }
         }
+    }
+
+    private static boolean isFull(ByteArrayOutputStream line) {
+        int excess = line.size() - LONGEST_LINE_BYTES;
+        return excess > Utf8.MAX_CONTINUATION_BYTES
+                || (excess > 0 && Utf8.wholeLength(line.toByteArray()) == line.size());
     }
 }

@@ -78,4 +78,14 @@ final class StreamPartsTest {
                 .isInstanceOf(Failure.class)
                 .hasMessageContaining("'ftp://n1'");
     }
+
+    @Test
+    void aLongLineIsBrokenBetweenCharacters() throws IOException {
+        var text = new StringBuilder();
+        String line = "😀".repeat(20_000);
+        new Lines("", (_, bytes) -> text.append(new String(bytes, StandardCharsets.UTF_8)))
+                .put(Channel.STDOUT, (line + '\n').getBytes(StandardCharsets.UTF_8));
+        assertThat(text.toString().lines())
+                .containsExactly("😀".repeat(16_385), "😀".repeat(3_615));
+    }
 }

@@ -51,6 +51,7 @@ final class ContainerMaker {
     private final EngineKind kind;
     private final DockerFirelens firelens;
     private final FargatePlan fargate;
+    private final boolean beforeDocker23;
     private final boolean selinux;
     private final HostPorts hostPorts = HostPorts.ephemeral();
     private final List<ReentrantLock> taskLocks =
@@ -71,6 +72,7 @@ final class ContainerMaker {
             Info engine) {
         fargate = new FargatePlan(new OpenFilesLimit(pauses), kind, engine);
         selinux = SelinuxLabels.areUsedBy(engine);
+        beforeDocker23 = EngineKind.isBeforeDocker23(engine.getServerVersion());
         this.firelens = firelens;
         this.kind = kind;
         efs = new EfsMounts(settings.efs(), settings.agentId());
@@ -110,6 +112,13 @@ final class ContainerMaker {
                 DockerLabels.withAssignedList(Objects.requireNonNull(command.getLabels())));
         HostConfig host = Objects.requireNonNull(command.getHostConfig());
         accounts.assign(task, host);
+        // A terminal has no frames from which LogFrames could restore an old engine's newlines.
+        boolean losesNewlines = beforeDocker23 && Boolean.TRUE.equals(command.isTty());
+        if (kind != EngineKind.PODMAN
+                && !losesNewlines
+                && DockerConfigMerge.of(container).shipsLogs()) {
+            host.withLogConfig(DockerConfigMerge.rotatedBinaryFiles());
+        }
         if (task.onFargate()) {
             fargate.apply(task, host);
         }

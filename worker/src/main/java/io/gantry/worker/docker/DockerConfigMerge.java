@@ -11,6 +11,7 @@ import com.github.dockerjava.api.model.LogConfig;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.model.AwsLogsOptions;
 import io.gantry.common.model.FirelensOptions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -118,6 +119,18 @@ final class DockerConfigMerge {
                 LogConfig.LoggingType.JSON_FILE, Map.of("max-size", "128m", "max-file", "2"));
     }
 
+    /** Unlike json-file, the local driver keeps a character that spans two parts of a long line. */
+    static LogConfig rotatedBinaryFiles() {
+        var options = new HashMap<>(rotatedFiles().getConfig());
+        options.put("compress", "false");
+        return new LogConfig(LogConfig.LoggingType.LOCAL, options);
+    }
+
+    boolean shipsLogs() {
+        String driver = hostConfig.path("LogConfig").path("Type").asText();
+        return AwsLogsOptions.DRIVER.equals(driver) || FirelensOptions.DRIVER.equals(driver);
+    }
+
     void mergeInto(HostConfig host) {
         try {
             JSON.readerForUpdating(host).readValue(JSON.writeValueAsString(hostConfig));
@@ -125,8 +138,7 @@ final class DockerConfigMerge {
             throw new IllegalArgumentException(
                     "docker hostConfig: " + wrongShape.getOriginalMessage(), wrongShape);
         }
-        String driver = hostConfig.path("LogConfig").path("Type").asText();
-        if (AwsLogsOptions.DRIVER.equals(driver) || FirelensOptions.DRIVER.equals(driver)) {
+        if (shipsLogs()) {
             // The worker ships these files; the engine's own awslogs driver would call AWS.
             host.withLogConfig(rotatedFiles());
         }

@@ -5,10 +5,8 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +15,6 @@ import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,18 +31,9 @@ final class DockerOutputReader implements OutputReader {
     private static final String TERMINAL_ERROR = "Error grabbing logs: ";
 
     private static final int MAX_QUEUED_CHUNKS = 256;
-    private static final int STDOUT_FRAME = 1;
-    private static final int STDERR_FRAME = 2;
-    private static final int FRAME_PADDING_BYTES = 3;
-
-    /** The engine splits longer lines; this includes the timestamp before each part. */
-    private static final int MAX_RECORD_BYTES = 31 + (16 << 10);
 
     /** Timestamps of stdout and stderr are not ordered relative to each other. */
     private static final long SINCE_MARGIN_SECONDS = 60;
-
-    /** A follower of Docker 20.10 and older reads the start of a rotated file twice. */
-    private static final Pattern REPLAYING_VERSION = Pattern.compile("(1[789]|20)\\.");
 
     private static final Chunk END = new Chunk(Output.STDOUT, 0, "", Position.START);
 
@@ -63,12 +51,10 @@ final class DockerOutputReader implements OutputReader {
     DockerOutputReader(DockerClient client, String runtimeId, Map<Output, Position> from) {
         this.client = client;
         this.runtimeId = runtimeId;
+        // A follower of such an engine reads the start of a rotated file twice.
         records =
                 new DockerLogRecords(
-                        from,
-                        REPLAYING_VERSION
-                                .matcher(String.valueOf(client.versionCmd().exec().getVersion()))
-                                .lookingAt());
+                        from, EngineKind.isBeforeDocker23(client.versionCmd().exec().getVersion()));
         long earliestNanos = from.values().stream().mapToLong(Position::mark).min().orElse(0);
         long sinceSeconds = TimeUnit.NANOSECONDS.toSeconds(earliestNanos) - SINCE_MARGIN_SECONDS;
         // After the clock was set back, new records are older than the saved position.
@@ -129,12 +115,23 @@ final class DockerOutputReader implements OutputReader {
 
     /** False if there is no damage, or the worker cannot write to the engine's files. */
     private boolean repair(InspectContainerResponse container) {
-        String path = container.getLogPath();
-        if (path == null || !path.endsWith("-json.log") || !DockerConnection.isLocal()) {
+        boolean local = LogFrames.usesLocalDriver(container);
+        // The engine does not report the local driver's path.
+        String path =
+                local
+                        ? "%s/containers/%s/local-logs/container.log"
+                                .formatted(
+                                        client.infoCmd().exec().getDockerRootDir(),
+                                        container.getId())
+                        : container.getLogPath();
+        if (path == null || !(local || path.endsWith("-json.log")) || !DockerConnection.isLocal()) {
             return false;
         }
         try {
-            long damaged = TornLogs.repair(Path.of(path), isRunning(container));
+            long damaged =
+                    local
+                            ? TornLocalLogs.repair(Path.of(path), isRunning(container))
+                            : TornLogs.repair(Path.of(path), isRunning(container));
             if (damaged > 0) {
                 log.atWarn()
                         .addKeyValue("id", runtimeId)
@@ -157,25 +154,8 @@ final class DockerOutputReader implements OutputReader {
         try (EngineSocket socket = EngineSocket.get(DockerConnection.settings(), path)) {
             return Boolean.TRUE.equals(container.getConfig().getTty())
                     ? readLines(socket.output())
-                    : readFrames(new DataInputStream(socket.output()));
+                    : LogFrames.read(socket.output(), container, this::enqueue);
         }
-    }
-
-    private @Nullable String readFrames(DataInputStream in)
-            throws IOException, InterruptedException {
-        for (int type = in.read(); type >= 0; type = in.read()) {
-            in.skipNBytes(FRAME_PADDING_BYTES);
-            int length = in.readInt();
-            String record = new String(in.readNBytes(length), StandardCharsets.ISO_8859_1);
-            if (record.length() < length) {
-                throw new IOException("the engine sent an incomplete log frame");
-            }
-            if (type != STDOUT_FRAME && type != STDERR_FRAME) {
-                return record.strip();
-            }
-            enqueue(type == STDOUT_FRAME ? Output.STDOUT : Output.STDERR, record);
-        }
-        return null;
     }
 
     /** The records of a terminal have no frames. */
@@ -183,7 +163,7 @@ final class DockerOutputReader implements OutputReader {
         var record = new StringBuilder();
         for (int next = in.read(); next >= 0; next = in.read()) {
             record.append((char) next);
-            if (next == '\n' || record.length() == MAX_RECORD_BYTES) {
+            if (next == '\n' || record.length() == LogFrames.MAX_RECORD_BYTES) {
                 if (record.lastIndexOf(TERMINAL_ERROR, 0) == 0) {
                     return record.toString().strip();
                 }

@@ -2,6 +2,7 @@ package io.gantry.worker.docker;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
+import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectExecResponse;
 import com.github.dockerjava.api.command.LogContainerCmd;
 import com.github.dockerjava.api.exception.DockerException;
@@ -12,12 +13,17 @@ import io.gantry.worker.runtime.ContainerStreams;
 import io.gantry.worker.runtime.OtherEnd;
 import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +51,57 @@ final class DockerStreams implements ContainerStreams {
 
     @Override
     public void logs(String runtimeId, LogsAsk ask, OtherEnd other)
+            throws IOException, InterruptedException {
+        InspectContainerResponse container;
+        try {
+            container = client.inspectContainerCmd(runtimeId).exec();
+        } catch (DockerException | UncheckedIOException refused) {
+            throw refused(refused);
+        }
+        if (LogFrames.usesLocalDriver(container)
+                && !Boolean.TRUE.equals(container.getConfig().getTty())) {
+            copyLines(container, ask, other);
+        } else {
+            copyLog(runtimeId, ask, other);
+        }
+    }
+
+    /** Joins the parts of long lines, each of which has a timestamp. */
+    private static void copyLines(InspectContainerResponse container, LogsAsk ask, OtherEnd other)
+            throws IOException, InterruptedException {
+        String path =
+                "/containers/%s/logs?stdout=1&stderr=1&timestamps=1&follow=%b&tail=%s&since=%s"
+                        .formatted(
+                                container.getId(),
+                                ask.follow(),
+                                Objects.toString(ask.tail(), "all"),
+                                Objects.toString(ask.sinceSeconds(), "0"));
+        Set<Output> unfinished = EnumSet.noneOf(Output.class);
+        LogFrames.Sink sink =
+                (output, record) -> {
+                    boolean stamped = !unfinished.remove(output) && ask.timestamps();
+                    if (!record.endsWith("\n")) {
+                        unfinished.add(output);
+                    }
+                    byte[] bytes =
+                            record.substring(stamped ? 0 : LogFrames.TIMESTAMP_BYTES)
+                                    .getBytes(StandardCharsets.ISO_8859_1);
+                    other.write(output, bytes, bytes.length);
+                };
+        try (EngineSocket socket = EngineSocket.get(DockerConnection.settings(), path)) {
+            other.onLeft(() -> closeQuietly(socket));
+            String error = LogFrames.read(socket.output(), container, sink);
+            if (error != null) {
+                throw new IOException(error);
+            }
+        } catch (IOException failure) {
+            if (!other.hasLeft()) {
+                throw failure;
+            }
+        }
+    }
+
+    private void copyLog(String runtimeId, LogsAsk ask, OtherEnd other)
             throws IOException, InterruptedException {
         LogContainerCmd command =
                 client.logContainerCmd(runtimeId)
@@ -80,7 +137,7 @@ final class DockerStreams implements ContainerStreams {
         return new DockerOutputReader(client, runtimeId, from);
     }
 
-    private static void closeQuietly(Copy copy) {
+    private static void closeQuietly(Closeable copy) {
         try {
             copy.close();
         } catch (IOException failure) {

@@ -3,6 +3,7 @@ package io.gantry.worker.docker;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.VersionComponent;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The engines whose behaviour differs behind the same API. */
 enum EngineKind {
@@ -19,5 +20,9 @@ enum EngineKind {
         }
         String storage = String.valueOf(client.infoCmd().exec().getDriverStatuses());
         return storage.contains("io.containerd.snapshotter") ? DOCKER_CONTAINERD : DOCKER;
+    }
+
+    static boolean isBeforeDocker23(@Nullable String version) {
+        return version != null && version.matches("(1[789]|20)\\..*");
     }
 }

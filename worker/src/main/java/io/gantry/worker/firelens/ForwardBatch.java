@@ -1,5 +1,6 @@
 package io.gantry.worker.firelens;
 
+import io.gantry.common.io.Utf8;
 import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader.Chunk;
 import io.gantry.worker.runtime.OutputReader.Position;
@@ -62,8 +63,14 @@ final class ForwardBatch {
         if (complete) {
             line.setLength(line.length() - 1);
         }
-        if (complete || line.length() >= MAX_LINE_BYTES) {
+        if (complete) {
             emit(chunk, line);
+        } else if (line.length() >= MAX_LINE_BYTES) {
+            int cut = Utf8.wholeLength(line.toString().getBytes(StandardCharsets.ISO_8859_1));
+            var rest = new StringBuilder(line.substring(cut));
+            line.setLength(cut);
+            emit(chunk, line);
+            partialLines.put(chunk.output(), rest);
         }
     }
 

@@ -3,9 +3,12 @@ package io.gantry.worker.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsContainer;
+import io.gantry.worker.runtime.ContainerStreams.LogsAsk;
+import io.gantry.worker.runtime.FakeEnd;
 import io.gantry.worker.runtime.OtherEnd.Output;
 import io.gantry.worker.runtime.OutputReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,15 +20,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("docker")
 final class DockerOutputReaderTest {
     @RegisterExtension private final Engine engine = new Engine();
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"json-file", "local"})
     @Timeout(60)
     @Tag("not-podman")
-    void aRotationOfTheLogFileLosesAndDoublesNothing() throws InterruptedException {
+    void aRotationOfTheLogFileLosesAndDoublesNothing(String driver) throws InterruptedException {
         String id =
                 engine.start(
                                 Engine.shell(
@@ -34,7 +40,12 @@ final class DockerOutputReaderTest {
                                         .dockerConfig(
                                                 Engine.hostConfig(
                                                         """
-                {"LogConfig":{"Type":"json-file","Config":{"max-size":"1m","max-file":"2"}}}"""))
+                {"LogConfig":{"Type":"%s","Config":{"max-size":"%s","max-file":"2","compress":"false"}}}"""
+                                                                .formatted(
+                                                                        driver,
+                                                                        driver.equals("local")
+                                                                                ? "400k"
+                                                                                : "1m")))
                                         .build())
                         .runtimeId();
         var text = new StringBuilder();
@@ -71,6 +82,10 @@ final class DockerOutputReaderTest {
         List<String> lines = Files.readAllLines(file);
         Files.writeString(file, lines.get(0) + "\n{\"log\":\"2\0\0\0" + lines.get(2) + "\n\0\0");
 
+        assertThat(read(id)).isEqualTo("1\n3\n");
+    }
+
+    private String read(String id) throws Exception {
         var text = new StringBuilder();
         try (OutputReader reader = engine.runtime().streams().output(id, Map.of())) {
             while (!reader.ended()) {
@@ -78,6 +93,55 @@ final class DockerOutputReaderTest {
                 text.append(chunk == null ? "" : chunk.bytes());
             }
         }
-        assertThat(text).hasToString("1\n3\n");
+        return text.toString();
+    }
+
+    private String runWithAwsLogs(String script) throws Exception {
+        AcsContainer container =
+                Engine.shell("web", script)
+                        .dockerConfig(Engine.hostConfig("{\"LogConfig\":{\"Type\":\"awslogs\"}}"))
+                        .build();
+        String id = engine.start(container).runtimeId();
+        engine.exited(container);
+        return id;
+    }
+
+    @Test
+    @Timeout(60)
+    @Tag("not-podman")
+    void aBinaryRecordThatIsCutAnywhereCostsNoOther() throws Exception {
+        String id = runWithAwsLogs("seq 3; exit 255");
+        Path file = engine.logFile(id);
+        String log = Files.readString(file, StandardCharsets.ISO_8859_1);
+        int size = log.length() / 3;
+        for (int kept = 1; kept < size; kept++) {
+            String damage = log.substring(size, size + kept) + "\0".repeat(kept % 3 * 5);
+            Files.writeString(
+                    file,
+                    log.substring(0, size) + damage + log.substring(2 * size) + damage,
+                    StandardCharsets.ISO_8859_1);
+
+            assertThat(read(id)).as("cut after %d bytes", kept).isEqualTo("1\n3\n");
+            assertThat(TornLocalLogs.repair(file, false)).isZero();
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    @Tag("not-podman")
+    void longLinesKeepTheirCharactersAndTheirEnds() throws Exception {
+        String id = runWithAwsLogs("printf '€%.0s' $(seq 20000); printf '\\n%016384d\\nlast\\n' 0");
+        String expected = "€".repeat(20_000) + '\n' + "0".repeat(16_384) + "\nlast\n";
+
+        assertThat(read(id).getBytes(StandardCharsets.ISO_8859_1))
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo(expected);
+        var plain = new FakeEnd();
+        engine.runtime().streams().logs(id, new LogsAsk(true, null, null, false), plain);
+        assertThat(plain.stdout()).isEqualTo(expected);
+        var stamped = new FakeEnd();
+        engine.runtime().streams().logs(id, new LogsAsk(false, 100, 1L, true), stamped);
+        assertThat(stamped.stdout().replaceAll("(?m)^\\S{29}Z ", "@"))
+                .isEqualTo(expected.replaceAll("(?m)^", "@"));
     }
 }

@@ -363,4 +363,15 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
     static void until(String what, Callable<Boolean> condition) {
         Await.seconds(PATIENCE_SECONDS).everyMillis(20).until(what, condition);
     }
+
+    Path logFile(String id) {
+        String reported = inspect(id).getLogPath();
+        return reported.isEmpty()
+                ? Path.of(
+                        client().infoCmd().exec().getDockerRootDir(),
+                        "containers",
+                        id,
+                        "local-logs/container.log")
+                : Path.of(reported);
+    }
 }

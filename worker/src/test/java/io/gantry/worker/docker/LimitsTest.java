@@ -193,7 +193,7 @@ final class LimitsTest {
         String id = engine.start(task, container).runtimeId();
         assertThat(engine.exited(container).exit().code()).isZero();
 
-        File log = new File(engine.inspect(id).getLogPath());
+        File log = engine.logFile(id).toFile();
         File[] files = log.getParentFile().listFiles((_, name) -> name.startsWith(log.getName()));
         assertThat(Stream.of(files).mapToLong(File::length).sum()).isBetween(1L, 256 * MIB);
     }
