@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.ExtendedResolver;
+import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
@@ -24,12 +25,21 @@ public final class Forwarder {
     private static final Duration TIMEOUT = Duration.ofMillis(4_500);
 
     private final Semaphore pending = new Semaphore(MAX_PENDING);
-    private final ExtendedResolver resolver;
+    private final Resolver udp;
+    private final Resolver tcp;
 
     /** Tries the servers in order, and TCP after a truncated response. */
     public Forwarder(List<InetSocketAddress> servers) {
-        resolver = new ExtendedResolver(servers.stream().map(Forwarder::resolver).toList());
+        udp = inOrder(servers);
+        udp.setIgnoreTruncation(true);
+        tcp = inOrder(servers);
+        tcp.setTCP(true);
+    }
+
+    private static Resolver inOrder(List<InetSocketAddress> servers) {
+        var resolver = new ExtendedResolver(servers.stream().map(Forwarder::resolver).toList());
         resolver.setTimeout(TIMEOUT);
+        return resolver;
     }
 
     private static Resolver resolver(InetSocketAddress server) {
@@ -44,17 +54,27 @@ public final class Forwarder {
             return Answer.error(Rcode.SERVFAIL);
         }
         try {
-            Message response =
-                    resolver.send(Message.newQuery(Record.newRecord(name, type, DClass.IN)));
+            Message response = send(Message.newQuery(Record.newRecord(name, type, DClass.IN)));
             return new Answer(
                     response.getHeader().getRcode(),
                     false,
                     response.getSection(Section.ANSWER),
-                    response.getSection(Section.AUTHORITY));
+                    response.getSection(Section.AUTHORITY),
+                    response.getHeader().getFlag(Flags.TC));
         } catch (IOException unanswered) {
             return Answer.error(Rcode.SERVFAIL);
         } finally {
             pending.release();
+        }
+    }
+
+    /** A truncated response stands if no server answers over TCP. */
+    private Message send(Message query) throws IOException {
+        Message response = udp.send(query);
+        try {
+            return response.getHeader().getFlag(Flags.TC) ? tcp.send(query) : response;
+        } catch (IOException unanswered) {
+            return response;
         }
     }
 }

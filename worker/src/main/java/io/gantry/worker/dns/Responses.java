@@ -47,13 +47,40 @@ final class Responses {
         }
         response.addRecord(query.getQuestion(), Section.QUESTION);
         OPTRecord edns = query.getOPT();
-        fill(response, answer(query, zones, random), edns != null);
+
         int udpBytes =
                 Math.clamp(
                         edns == null ? 0 : edns.getPayloadSize(),
                         MAX_PLAIN_UDP_BYTES,
                         MAX_EDNS_UDP_BYTES);
-        return response.toWire(tcp ? Message.MAXLENGTH : udpBytes);
+        return encodeWithin(
+                tcp ? Message.MAXLENGTH : udpBytes,
+                response,
+                answer(query, zones, random),
+                edns != null);
+    }
+
+    /**
+     * Keeps as many records as fit, for clients that do not retry over TCP. The library would drop
+     * the whole record set.
+     */
+    private static byte[] encodeWithin(int maxBytes, Message empty, Answer answer, boolean edns) {
+        byte[] whole = encode(empty, answer, edns);
+        if (whole.length <= maxBytes) {
+            return whole;
+        }
+        int type = empty.getQuestion().getType();
+        int fitting = 0;
+        int tooMany = answer.size();
+        while (tooMany - fitting > 1) {
+            int count = (fitting + tooMany) / 2;
+            if (encode(empty, answer.first(count, type), edns).length <= maxBytes) {
+                fitting = count;
+            } else {
+                tooMany = count;
+            }
+        }
+        return encode(empty, answer.first(fitting, type), edns);
     }
 
     /** Null unless it is a standard query with one question. */
@@ -85,7 +112,9 @@ final class Responses {
         return zones.answer(question.getName(), type, random);
     }
 
-    private static void fill(Message response, Answer answer, boolean edns) {
+    private static byte[] encode(Message empty, Answer answer, boolean edns) {
+        Message response = empty.clone();
+        setFlag(response, Flags.TC, answer.truncated());
         response.getHeader().setRcode(answer.rcode() & 0xf);
         setFlag(response, Flags.AA, answer.authoritative());
         answer.records().forEach(each -> response.addRecord(each, Section.ANSWER));
@@ -94,6 +123,7 @@ final class Responses {
             response.addRecord(
                     new OPTRecord(MAX_EDNS_UDP_BYTES, answer.rcode() >> 4, 0), Section.ADDITIONAL);
         }
+        return response.toWire();
     }
 
     private static void setFlag(Message response, int flag, boolean set) {

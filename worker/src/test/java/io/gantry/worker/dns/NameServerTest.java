@@ -13,6 +13,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +37,7 @@ final class NameServerTest {
                     set("db", "A", "10.0.0.5"),
                     set("www", "CNAME", "db.app.test"),
                     set("out", "CNAME", "real.outside.test."),
+                    set("chain", "CNAME", "big.app.test."),
                     set("loop", "CNAME", "loop.app.test."),
                     set("_http._tcp", "SRV", "1 2 8080 db.app.test."),
                     set("text", "TXT", "\"a b\"\"\\101\\\\101\""),
@@ -156,6 +159,75 @@ final class NameServerTest {
         assertThat(dig(port, "+bufsize=4096 +ignore big.app.test")).contains(" tc ");
         assertThat(dig(port, "+short big.app.test").lines())
                 .containsExactlyInAnyOrderElementsOf(MANY);
+    }
+
+    /** The header and question take 30 bytes, an address 16, and the EDNS record 11. */
+    @Test
+    void aTruncatedAnswerHoldsTheRecordsThatFit() throws Exception {
+        int upstream = start(Zones.authoritative(List.of(ZONE)));
+        int forwarding =
+                start(
+                        Zones.ofVpc(
+                                List.of(), List.of(), new Forwarder(List.of(loopback(upstream)))));
+        for (int port : List.of(upstream, forwarding)) {
+            assertThat(dig(port, "+ignore +noedns big.app.test"))
+                    .contains(" tc ", "ANSWER: 30,", "rcvd: 510");
+            assertThat(dig(port, "+ignore +bufsize=100 big.app.test"))
+                    .contains(" tc ", "ANSWER: 29,");
+            assertThat(dig(port, "+ignore +bufsize=681 big.app.test"))
+                    .contains(" tc ", "ANSWER: 40,", "EDNS:", "rcvd: 681");
+            assertThat(dig(port, "+ignore +bufsize=4096 big.app.test"))
+                    .contains(" tc ", "ANSWER: 74,");
+            assertThat(dig(port, "+ignore +noedns +short chain.app.test").lines())
+                    .startsWith("big.app.test.")
+                    .hasSize(1 + 28)
+                    .doesNotHaveDuplicates();
+        }
+    }
+
+    /**
+     * Forwards a query for a.test to a server without TCP, whose response has one address and these
+     * name servers.
+     */
+    private String forwardOverUdp(String flags, int nameServers) throws Exception {
+        byte[] afterId =
+                HexFormat.of()
+                        .parseHex(
+                                flags
+                                        + "00010001%04x0000".formatted(nameServers)
+                                        + "016104746573740000010001"
+                                        + "c00c000100010000003c0004c0000201"
+                                        + "c00e000200010000003c0002c00c".repeat(nameServers));
+        try (var upstream = new DatagramSocket(loopback(TestPorts.reserve(1)))) {
+            Thread.startVirtualThread(
+                    new FutureTask<>(
+                            () -> {
+                                var packet = new DatagramPacket(new byte[512], 512);
+                                upstream.receive(packet);
+                                packet.setData(
+                                        ByteBuffer.allocate(2 + afterId.length)
+                                                .put(packet.getData(), 0, 2)
+                                                .put(afterId)
+                                                .array());
+                                upstream.send(packet);
+                                return packet;
+                            }));
+            var forwarder = new Forwarder(List.of(loopback(upstream.getLocalPort())));
+            return dig(
+                    start(Zones.ofVpc(List.of(), List.of(), forwarder)), "+ignore +noedns a.test");
+        }
+    }
+
+    @Test
+    void aTruncatedAnswerOfAServerWithoutTcpIsPassedOn() throws Exception {
+        assertThat(forwardOverUdp("8380", 0)).contains(" tc ", "a.test. 60 IN A 192.0.2.1");
+    }
+
+    @Test
+    void nameServersThatDoNotFitAreLeftOutOfAPositiveAnswer() throws Exception {
+        assertThat(forwardOverUdp("8180", 50))
+                .contains("ANSWER: 1, AUTHORITY: 0")
+                .doesNotContain(" tc ");
     }
 
     @Test
