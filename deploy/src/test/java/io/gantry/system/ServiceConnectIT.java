@@ -19,20 +19,22 @@ import software.amazon.awssdk.services.ec2.model.IpPermission;
 import software.amazon.awssdk.services.ec2.model.UserIdGroupPair;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
 import software.amazon.awssdk.services.ecs.model.Service;
 import software.amazon.awssdk.services.ecs.model.ServiceConnectService;
+import software.amazon.awssdk.services.ecs.model.Task;
 
 /** A container calls other services by their aliases, through deployments and restarts. */
 @Tag("services")
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
 final class ServiceConnectIT {
     private static final String REGION = "eu-south-1";
-    private static final String CLUSTER = "connected";
 
     /** Writes a line for each of at most ten requests a second. */
     private static final String LOAD =
             "while true; do $b wget -qO- http://back/ || echo failed; $b sleep 0.1; done >>/site/answers 2>&1 &";
 
+    private String cluster = "connected";
     private SharedInstallation shared;
     private EcsClient ecs;
     private Ec2Client ec2;
@@ -41,6 +43,9 @@ final class ServiceConnectIT {
     private String servers;
     private String front;
 
+    /** Null for the default of the cluster. */
+    private String namespace;
+
     @Test
     void noRequestFailsThroughDeploymentsAndRestarts() throws Exception {
         shared = SharedInstallation.get();
@@ -48,7 +53,7 @@ final class ServiceConnectIT {
         ec2 = shared.client(Ec2Client.builder(), 1, REGION);
         createNetwork();
         ecs.createCluster(
-                r -> r.clusterName(CLUSTER).serviceConnectDefaults(d -> d.namespace("shop")));
+                r -> r.clusterName(cluster).serviceConnectDefaults(d -> d.namespace("shop")));
         try {
             create(
                     "back",
@@ -61,17 +66,7 @@ final class ServiceConnectIT {
             awaitDeployed("back");
             create("front", register("front", "self", LOAD), 1, clients, null);
             awaitDeployed("front");
-            String task =
-                    ecs.listTasks(r -> r.cluster(CLUSTER).serviceName("front"))
-                            .taskArns()
-                            .getFirst();
-            front =
-                    ecs.describeTasks(r -> r.cluster(CLUSTER).tasks(task))
-                            .tasks()
-                            .getFirst()
-                            .containers()
-                            .getFirst()
-                            .runtimeId();
+            enter("front", "web");
 
             assertThat(inFront("$b wget -qO- http://localhost/")).isEqualTo("self");
             assertThat(inFront("$b wget -qO- http://back:81/")).contains("refused");
@@ -80,7 +75,7 @@ final class ServiceConnectIT {
             gantry("up");
             ecs.updateService(
                     r ->
-                            r.cluster(CLUSTER)
+                            r.cluster(cluster)
                                     .service("back")
                                     .taskDefinition(register("back", "two", "")));
             awaitDeployed("back");
@@ -91,12 +86,12 @@ final class ServiceConnectIT {
             aKilledDataPlaneServesTheSameNames();
         } finally {
             gantry("up");
-            ecs.listServices(r -> r.cluster(CLUSTER))
+            ecs.listServices(r -> r.cluster(cluster))
                     .serviceArns()
                     .forEach(
                             arn ->
                                     ecs.deleteService(
-                                            r -> r.cluster(CLUSTER).service(arn).force(true)));
+                                            r -> r.cluster(cluster).service(arn).force(true)));
         }
         Await.PROCESSES.until(
                 "the interfaces' release",
@@ -109,7 +104,142 @@ final class ServiceConnectIT {
                                         worker ->
                                                 mentions(
                                                         worker.resolve("data-plane/desired.json"),
-                                                        ":task/" + CLUSTER + '/')));
+                                                        ":task/" + cluster + '/')));
+    }
+
+    @Test
+    void bridgeTasksCallAndServeBothModes() throws Exception {
+        shared = SharedInstallation.get();
+        ecs = shared.client(EcsClient.builder(), 1, "us-east-1");
+        ec2 = shared.client(Ec2Client.builder(), 1, "us-east-1");
+        cluster = "default";
+        namespace = "mixed";
+        ecs.createCluster(
+                r -> r.clusterName(namespace).serviceConnectDefaults(d -> d.namespace(namespace)));
+        ecs.deleteCluster(r -> r.cluster(namespace));
+        createNetwork();
+        var names = List.of("mixed-front", "mixed-back", "mixed-vpc");
+        try {
+            createBridged("back", 2, web("one", ""));
+            awaitDeployed("mixed-back");
+            createBridged(
+                    "front",
+                    1,
+                    web("self", LOAD),
+                    web("side", "").toBuilder()
+                            .name("side")
+                            .portMappings(p -> p.containerPort(80))
+                            .build());
+            create(
+                    "mixed-vpc",
+                    register("mixed-vpc", "vpc", ""),
+                    1,
+                    servers,
+                    s -> s.clientAliases(a -> a.dnsName("vpc").port(80)));
+            names.forEach(this::awaitDeployed);
+            assertThat(tasks("mixed-back"))
+                    .extracting(Task::containerInstanceArn)
+                    .hasSize(2)
+                    .doesNotHaveDuplicates();
+            enter("mixed-front", "side");
+            assertThat(inFront("$b wget -qO- http://localhost/ http://front/ http://back/"))
+                    .isEqualTo("side\nself\none");
+            awaitInFront("$b wget -qO- http://vpc/", "504");
+            String range =
+                    ec2.describeSubnets(r -> r.subnetIds(subnet)).subnets().getFirst().cidrBlock();
+            ec2.authorizeSecurityGroupIngress(
+                    r ->
+                            r.groupId(servers)
+                                    .ipProtocol("tcp")
+                                    .fromPort(80)
+                                    .toPort(80)
+                                    .cidrIp(range));
+            awaitInFront("$b wget -qO- http://vpc/", "vpc\n");
+
+            gantry("kill", "w1", "w2");
+            assertThat(inFront("$b wget -qO- http://vpc/ http://back/")).isEqualTo("vpc\none");
+            gantry("up");
+            String next = registerBridged("back", web("two", ""));
+            List<Task> replaced = tasks("mixed-back");
+            ecs.updateService(r -> r.cluster(cluster).service("mixed-back").taskDefinition(next));
+            awaitDeployed("mixed-back");
+            for (Task task : names.stream().flatMap(name -> tasks(name).stream()).toList()) {
+                front = task.containers().getFirst().runtimeId();
+                assertThat(
+                                inFront(
+                                        "$b wget -qO- http://vpc/ http://front/ http://back/ http://back/"))
+                        .as(task.group())
+                        .isEqualTo("vpc\nself\ntwo\ntwo");
+            }
+            enter("mixed-front", "web");
+            assertThat(inFront("$b cat /site/answers").lines().distinct())
+                    .containsExactly("one", "two");
+            String filter = "label=com.amazonaws.ecs.task-arn=" + replaced.getFirst().taskArn();
+            Await.PROCESSES.until(
+                    "the pause containers' removal",
+                    () ->
+                            shared.run(
+                                            REGION,
+                                            shared.gantry.directory(),
+                                            "docker",
+                                            "ps",
+                                            "-qf",
+                                            filter)
+                                    .isBlank());
+        } finally {
+            gantry("up");
+            for (Service service :
+                    ecs.describeServices(r -> r.cluster(cluster).services(names)).services()) {
+                ecs.deleteService(
+                        r -> r.cluster(cluster).service(service.serviceArn()).force(true));
+            }
+        }
+    }
+
+    private String registerBridged(String name, ContainerDefinition... containers) {
+        return ecs.registerTaskDefinition(
+                        r ->
+                                r.family("mixed-" + name)
+                                        .memory("64")
+                                        .containerDefinitions(containers))
+                .taskDefinition()
+                .taskDefinitionArn();
+    }
+
+    private void createBridged(String name, int count, ContainerDefinition... containers) {
+        var endpoint =
+                ServiceConnectService.builder()
+                        .portName("http")
+                        .discoveryName(name)
+                        .clientAliases(a -> a.dnsName(name).port(80))
+                        .timeout(t -> t.perRequestTimeoutSeconds(10))
+                        .build();
+        ecs.createService(
+                CreateServiceRequest.builder()
+                        .cluster(cluster)
+                        .serviceName("mixed-" + name)
+                        .taskDefinition(registerBridged(name, containers))
+                        .desiredCount(count)
+                        .launchType("EC2")
+                        .placementStrategy(s -> s.type("spread").field("instanceId"))
+                        .serviceConnectConfiguration(
+                                c -> c.enabled(true).namespace(namespace).services(endpoint))
+                        .build());
+    }
+
+    private List<Task> tasks(String service) {
+        var arns = ecs.listTasks(r -> r.cluster(cluster).serviceName(service)).taskArns();
+        return ecs.describeTasks(r -> r.cluster(cluster).tasks(arns)).tasks();
+    }
+
+    /** Chooses the container in which scripts run. */
+    private void enter(String service, String container) {
+        front =
+                tasks(service).getFirst().containers().stream()
+                        .filter(each -> each.name().equals(container))
+                        .findFirst()
+                        .orElseThrow()
+                        .runtimeId();
     }
 
     private void createNetwork() {
@@ -145,25 +275,7 @@ final class ServiceConnectIT {
 
     /** Each task listens on port 80 of all its addresses, which is also the port of an alias. */
     private String register(String family, String version, String background) {
-        String script =
-                "b=/bin/busybox; $b mkdir /site; echo %s >/site/index.html; %s $b httpd -f -p 80 -h /site & trap 'kill $!' TERM; wait"
-                        .formatted(version, background);
-        ContainerDefinition web =
-                ContainerDefinition.builder()
-                        .name("web")
-                        .image(SharedInstallation.IMAGE)
-                        .command("/bin/busybox", "sh", "-c", script)
-                        .portMappings(p -> p.name("http").containerPort(80).appProtocol("http"))
-                        .healthCheck(
-                                h ->
-                                        h.command(
-                                                        "CMD",
-                                                        "/bin/busybox",
-                                                        "wget",
-                                                        "-qO-",
-                                                        "http://127.0.0.1/")
-                                                .interval(5))
-                        .build();
+        ContainerDefinition web = web(version, background);
         return ecs.registerTaskDefinition(
                         r ->
                                 r.family(family)
@@ -174,6 +286,27 @@ final class ServiceConnectIT {
                                         .containerDefinitions(web))
                 .taskDefinition()
                 .taskDefinitionArn();
+    }
+
+    private static ContainerDefinition web(String version, String background) {
+        String script =
+                "b=/bin/busybox; $b mkdir /site; echo %s >/site/index.html; %s $b httpd -f -p 80 -h /site & trap 'kill $!' TERM; wait"
+                        .formatted(version, background);
+        return ContainerDefinition.builder()
+                .name("web")
+                .image(SharedInstallation.IMAGE)
+                .command("/bin/busybox", "sh", "-c", script)
+                .portMappings(p -> p.name("http").containerPort(80).appProtocol("http"))
+                .healthCheck(
+                        h ->
+                                h.command(
+                                                "CMD",
+                                                "/bin/busybox",
+                                                "wget",
+                                                "-qO-",
+                                                "http://127.0.0.1/")
+                                        .interval(5))
+                .build();
     }
 
     private void create(
@@ -193,7 +326,7 @@ final class ServiceConnectIT {
                                         .build());
         ecs.createService(
                 r ->
-                        r.cluster(CLUSTER)
+                        r.cluster(cluster)
                                 .serviceName(name)
                                 .taskDefinition(definition)
                                 .desiredCount(count)
@@ -205,11 +338,14 @@ final class ServiceConnectIT {
                                                                 v.subnets(subnet)
                                                                         .securityGroups(group)))
                                 .serviceConnectConfiguration(
-                                        c -> c.enabled(true).services(endpoints)));
+                                        c ->
+                                                c.enabled(true)
+                                                        .namespace(namespace)
+                                                        .services(endpoints)));
     }
 
     private Service service(String name) {
-        return ecs.describeServices(r -> r.cluster(CLUSTER).services(name)).services().getFirst();
+        return ecs.describeServices(r -> r.cluster(cluster).services(name)).services().getFirst();
     }
 
     private void awaitDeployed(String name) {
@@ -239,7 +375,7 @@ final class ServiceConnectIT {
     private void aCanaryIsRolledBack() {
         ecs.updateService(
                 r ->
-                        r.cluster(CLUSTER)
+                        r.cluster(cluster)
                                 .service("back")
                                 .taskDefinition(register("back", "three", ""))
                                 .deploymentConfiguration(
@@ -295,7 +431,7 @@ final class ServiceConnectIT {
                         "TargetDiscoveryName",
                         "back",
                         "ClusterName",
-                        CLUSTER,
+                        cluster,
                         "ServiceName",
                         "front");
     }

@@ -10,6 +10,7 @@ import io.gantry.common.http.CaBundle;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
+import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.AgentSettings;
 import io.gantry.worker.core.AgentState;
@@ -428,6 +429,9 @@ public final class WorkerAgent implements AutoCloseable {
         if (networks != null) {
             attributes.putAll(networks.attributes());
             capabilities.add("ecs.capability.task-eni");
+            if (usesEngine && networks.isEnforced()) {
+                capabilities.add(ServiceConnectNamespace.BRIDGE_CAPABILITY);
+            }
         }
         return new SessionSettings(
                 nodes.endpoints(),

@@ -239,6 +239,10 @@ public record AcsTask(
             @Nullable String attachmentArn,
             @Nullable String attachmentType,
             List<AttachmentProperty> attachmentProperties) {
+        /** Marks a task in network mode bridge that uses Service Connect. */
+        public static final Attachment SERVICE_CONNECT =
+                new Attachment(null, "ServiceConnect", List.of());
+
         public Attachment {
             attachmentProperties = List.copyOf(attachmentProperties);
         }
@@ -269,6 +273,7 @@ public record AcsTask(
         private List<AcsVolume> volumes = List.of();
         private List<AcsNetworkInterface> elasticNetworkInterfaces = List.of();
         private List<Association> associations = List.of();
+        private List<Attachment> attachments = List.of();
         private @Nullable String zone;
         private @Nullable Long leaseMillis;
         private @Nullable Integer ephemeralStorageMib;
@@ -360,6 +365,11 @@ public record AcsTask(
             return this;
         }
 
+        public Builder attachments(List<Attachment> value) {
+            attachments = value;
+            return this;
+        }
+
         public Builder leaseMillis(@Nullable Long value) {
             leaseMillis = value;
             return this;
@@ -398,7 +408,7 @@ public record AcsTask(
                     volumes,
                     elasticNetworkInterfaces,
                     associations,
-                    List.of(),
+                    attachments,
                     leaseMillis,
                     ephemeralStorageMib);
         }

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param clients the worker's tasks in that namespace and VPC
  */
 public record ServiceConnectNamespace(List<Endpoint> endpoints, List<Client> clients) {
+    /** The attribute of a worker that serves tasks in network mode bridge. */
+    public static final String BRIDGE_CAPABILITY = "gantry.capability.service-connect.bridge";
 
     /** The {@code appProtocol} of a port mapping; TCP if it has none. */
     public enum AppProtocol {
@@ -52,11 +54,33 @@ public record ServiceConnectNamespace(List<Endpoint> endpoints, List<Client> cli
      */
     public record Pool(String id, int production, int test, List<Server> servers) {}
 
-    /** A task behind an endpoint. Unless it is ready, it only finishes what is under way. */
-    public record Server(String task, String address, int port, boolean ready) {}
+    /**
+     * A task behind an endpoint. Unless it is ready, it only finishes what is under way.
+     *
+     * @param published whether this is a host port of a container instance, outside the VPC
+     */
+    public record Server(String task, String address, int port, boolean ready, boolean published) {
+        public Server(String task, String address, int port, boolean ready) {
+            this(task, address, port, ready, false);
+        }
+    }
 
-    /** A task that calls endpoints. */
-    public record Client(String task, String address, List<Ingress> ingress) {}
+    /**
+     * A task that calls endpoints.
+     *
+     * @param address empty in network mode bridge
+     * @param foreign whether it is of another account than the worker, and so must not call from
+     *     the host's network namespace
+     */
+    public record Client(String task, String address, List<Ingress> ingress, boolean foreign) {
+        public Client(String task, String address, List<Ingress> ingress) {
+            this(task, address, ingress, false);
+        }
+
+        public boolean onBridge() {
+            return address.isEmpty();
+        }
+    }
 
     /** An {@code ingressPortOverride}: a port of the task that is relayed to a container port. */
     public record Ingress(int port, int containerPort) {}

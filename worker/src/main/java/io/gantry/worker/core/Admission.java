@@ -37,7 +37,7 @@ final class Admission {
         if (!IPC_MODES.contains(Objects.requireNonNullElse(task.ipcMode(), ""))) {
             return "ipcMode " + task.ipcMode() + " is not supported";
         }
-        if (!task.attachments().isEmpty()) {
+        if (!task.attachments().stream().allMatch(AcsTask.Attachment.SERVICE_CONNECT::equals)) {
             return "attachments are not supported";
         }
         for (AcsTask.Association association : task.associations()) {

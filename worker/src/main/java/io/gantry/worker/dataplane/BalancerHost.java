@@ -160,6 +160,7 @@ public final class BalancerHost implements AutoCloseable {
     private void apply(GantryNetworkMessage message, Map<String, String> errors)
             throws IOException, InterruptedException {
         networks.serviceConnect().removeStale();
+        networks.listeners().wireBridgeTasks(message.serviceConnect(), errors);
         boolean running = Files.exists(files().desired());
         List<WiredNode> wired =
                 running || !message.balancers().isEmpty()

@@ -95,7 +95,7 @@ final class Retirement {
             ServiceConnectNamespace old, Desired latest) {
         List<Endpoint> endpoints =
                 latest.serviceConnect().namespaces().stream()
-                        .filter(each -> !Collections.disjoint(each.clients(), old.clients()))
+                        .filter(each -> !Collections.disjoint(tasks(each), tasks(old)))
                         .flatMap(each -> each.endpoints().stream())
                         .toList();
         return new ServiceConnectNamespace(
@@ -109,5 +109,9 @@ final class Retirement {
                 .filter(each -> each.settings().protocol() == old.settings().protocol())
                 .findFirst()
                 .orElse(old);
+    }
+
+    private static List<String> tasks(ServiceConnectNamespace namespace) {
+        return namespace.clients().stream().map(ServiceConnectNamespace.Client::task).toList();
     }
 }

@@ -14,6 +14,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
 import java.util.List;
@@ -24,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Service Connect proxy in the network namespace of one task. Called on the main thread. */
+/**
+ * The Service Connect proxy in the network namespace of one task or, in network mode bridge, one
+ * container. Called on the main thread.
+ */
 final class ServedClient implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServedClient.class);
     private static final long TIMEOUT_SECONDS = 180;
@@ -38,6 +42,9 @@ final class ServedClient implements AutoCloseable {
     /** One for each namespace, because an instance merges servers of equal address and port. */
     private final Vertx vertx;
 
+    /** Calls the servers in the VPC; the other instance listens, and calls host ports. */
+    private final Vertx vpc;
+
     private final BalancerServer egress;
     private final BalancerServer ingress;
     private ListenerPorts ports = ListenerPorts.NONE;
@@ -46,13 +53,18 @@ final class ServedClient implements AutoCloseable {
     private @Nullable Role appliedRole;
     private boolean wasSuccessor;
 
-    ServedClient(Client client, WiredClient wired, String address) throws IOException {
+    ServedClient(Client client, WiredClient wired, Path vpcNamespace, String address)
+            throws IOException {
         this.address = address;
         redirects = new PortRedirects(wired.namespace(), client.address());
         this.client = client;
         this.wired = wired;
         namespace = new NetworkNamespace(wired.namespace().toString());
-        vertx = Transports.in(namespace);
+        vertx = Transports.in(namespace, client.foreign() ? namespace::call : Transports.HOST);
+        vpc =
+                Transports.in(
+                        namespace,
+                        client.onBridge() ? Transports.at(vpcNamespace) : namespace::call);
         egress = server(address);
         ingress = server(client.address());
     }
@@ -60,7 +72,7 @@ final class ServedClient implements AutoCloseable {
     private BalancerServer server(String address) {
         return new BalancerServer(
                 new BalancerServer.Environment(
-                        vertx, vertx, address, port -> port, (_, _, _) -> true, _ -> {}));
+                        vertx, vpc, address, port -> port, (_, _, _) -> true, _ -> {}));
     }
 
     void reconcile(List<Endpoint> endpoints, Role role) throws IOException, TimeoutException {
@@ -143,7 +155,9 @@ final class ServedClient implements AutoCloseable {
     @Override
     public void close() {
         try (namespace) {
-            await(Future.join(egress.close(), ingress.close()).eventually(vertx::close));
+            await(
+                    Future.join(egress.close(), ingress.close())
+                            .eventually(() -> Future.join(vpc.close(), vertx.close())));
         } catch (Exception failure) {
             log.atWarn()
                     .addKeyValue("task", client.task())

@@ -32,10 +32,10 @@ final class ServedClients implements AutoCloseable {
         static final Desired NOTHING = new Desired("", List.of());
     }
 
-    private record Failure(String message, long retryAtNanos) {}
+    private record Failure(String task, String message, long retryAtNanos) {}
 
-    private final Map<String, ServedClient> served = new HashMap<>();
-    private final Map<String, Failure> failures = new HashMap<>();
+    private final Map<WiredClient, ServedClient> served = new HashMap<>();
+    private final Map<WiredClient, Failure> failures = new HashMap<>();
 
     private final String address;
 
@@ -45,41 +45,48 @@ final class ServedClients implements AutoCloseable {
     }
 
     void reconcile(Desired desired, Role role) throws IOException {
-        var tasks = new HashSet<String>();
+        var present = new HashSet<WiredClient>();
         for (ServiceConnectNamespace namespace : desired.namespaces()) {
             for (Client client : namespace.clients()) {
-                var wired = WiredClient.of(Path.of(desired.directory()), client.task());
-                if (Files.exists(wired.namespace()) && Files.exists(wired.hosts())) {
-                    tasks.add(client.task());
-                    reconcile(client, wired, namespace.endpoints(), role);
+                var task = WiredClient.of(Path.of(desired.directory()), client.task());
+                for (WiredClient wired : client.onBridge() ? task.containers() : List.of(task)) {
+                    if (Files.exists(wired.namespace()) && Files.exists(wired.hosts())) {
+                        present.add(wired);
+                        reconcile(client, wired, task.namespace(), namespace.endpoints(), role);
+                    }
                 }
             }
         }
-        failures.keySet().retainAll(tasks);
+        failures.keySet().retainAll(present);
         served.forEach(
-                (task, proxy) -> {
-                    if (!tasks.contains(task)) {
+                (wired, proxy) -> {
+                    if (!present.contains(wired)) {
                         proxy.close();
                     }
                 });
-        served.keySet().retainAll(tasks);
+        served.keySet().retainAll(present);
     }
 
     /** A task that fails does not keep the others from being updated. */
-    private void reconcile(Client client, WiredClient wired, List<Endpoint> endpoints, Role role) {
+    private void reconcile(
+            Client client,
+            WiredClient wired,
+            Path vpcNamespace,
+            List<Endpoint> endpoints,
+            Role role) {
         String task = client.task();
-        Failure last = failures.get(task);
+        Failure last = failures.get(wired);
         if (last != null && System.nanoTime() - last.retryAtNanos() < 0) {
             return;
         }
         try {
-            ServedClient proxy = served.get(task);
+            ServedClient proxy = served.get(wired);
             if (proxy == null) {
-                proxy = new ServedClient(client, wired, address);
-                served.put(task, proxy);
+                proxy = new ServedClient(client, wired, vpcNamespace, address);
+                served.put(wired, proxy);
             }
             proxy.reconcile(endpoints, role);
-            failures.remove(task);
+            failures.remove(wired);
         } catch (Exception failure) {
             if (last == null || !last.message().equals(failure.toString())) {
                 log.atWarn()
@@ -88,12 +95,13 @@ final class ServedClients implements AutoCloseable {
                         .log("Service Connect not applied, retrying");
             }
             failures.put(
-                    task, new Failure(failure.toString(), System.nanoTime() + RETRY.toNanos()));
+                    wired,
+                    new Failure(task, failure.toString(), System.nanoTime() + RETRY.toNanos()));
         }
     }
 
     List<String> failingTasks() {
-        return failures.keySet().stream().sorted().toList();
+        return failures.values().stream().map(Failure::task).distinct().sorted().toList();
     }
 
     Stream<Future<List<TrafficCounts>>> takeTraffic() {

@@ -11,13 +11,38 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.datagram.DatagramSocketOptions;
 import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.transport.Transport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.StandardSocketOptions;
+import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Creates Vert.x instances that differ in how they open sockets. */
 @SuppressWarnings("deprecation") // Vert.x's interface has Netty's InternetProtocolFamily.
 final class Transports {
+    /** Creates sockets in a network namespace. */
+    interface Sockets {
+        <T> T call(Supplier<T> create);
+    }
+
+    static final Sockets HOST = Supplier::get;
+
     private Transports() {}
+
+    /** Opens a namespace for each socket, so that it may appear later or be replaced. */
+    static Sockets at(Path path) {
+        return new Sockets() {
+            @Override
+            public <T> T call(Supplier<T> create) {
+                try (var namespace = new NetworkNamespace(path.toString())) {
+                    return namespace.call(create);
+                } catch (IOException missing) {
+                    throw new UncheckedIOException(missing);
+                }
+            }
+        };
+    }
 
     /** Its servers share their address and port with those of another worker on the machine. */
     static Vertx inHost() {
@@ -48,12 +73,17 @@ final class Transports {
 
     /** Its sockets are in a network namespace. */
     static Vertx in(NetworkNamespace namespace) {
+        return in(namespace, namespace::call);
+    }
+
+    /** It listens in one network namespace, and may connect from another. */
+    static Vertx in(NetworkNamespace namespace, Sockets connections) {
         return vertx(
                 new NioTransport() {
                     @Override
                     public ChannelFactory<? extends Channel> channelFactory(boolean domain) {
                         ChannelFactory<? extends Channel> plain = super.channelFactory(domain);
-                        return () -> namespace.call(plain::newChannel);
+                        return () -> connections.call(plain::newChannel);
                     }
 
                     @Override

@@ -46,6 +46,7 @@ final class ContainerMaker {
     private final DockerVolumes volumes;
     private final EfsMounts efs;
     private final PauseContainers pauses;
+    private final BridgePauses bridgePauses;
     private final AccountNetworks accounts;
     private final TaskCgroups cgroups;
     private final EngineKind kind;
@@ -80,6 +81,7 @@ final class ContainerMaker {
         this.settings = settings;
         this.planner = planner;
         this.pauses = pauses;
+        bridgePauses = new BridgePauses(client, pauses, settings.networks(), kind);
         this.accounts = accounts;
         this.cgroups = cgroups;
         volumes = new DockerVolumes(client, settings.agentId());
@@ -108,8 +110,7 @@ final class ContainerMaker {
         MountPlan.addEbsVolumes(container, settings.volumes().mount(task.arn()), command);
         firelens.configure(task, container, command);
         DockerStorage.label(task, command);
-        command.withLabels(
-                DockerLabels.withAssignedList(Objects.requireNonNull(command.getLabels())));
+
         HostConfig host = Objects.requireNonNull(command.getHostConfig());
         accounts.assign(task, host);
         // A terminal has no frames from which LogFrames could restore an old engine's newlines.
@@ -119,6 +120,9 @@ final class ContainerMaker {
                 && DockerConfigMerge.of(container).shipsLogs()) {
             host.withLogConfig(DockerConfigMerge.rotatedBinaryFiles());
         }
+        bridgePauses.provide(task, container, command, hostPorts);
+        command.withLabels(
+                DockerLabels.withAssignedList(Objects.requireNonNull(command.getLabels())));
         if (task.onFargate()) {
             fargate.apply(task, host);
         }
@@ -248,7 +252,7 @@ final class ContainerMaker {
 
     /** Lets go of what only running containers need; they have all ended. */
     void release(AcsTask task) throws InterruptedException {
-        if (NamespacePlan.isShared(task)) {
+        if (NamespacePlan.isShared(task) || BridgePauses.areUsedBy(task)) {
             pauses.remove(task.arn());
         }
         task.containers().forEach(one -> movable.remove(new ContainerKey(task.arn(), one.name())));

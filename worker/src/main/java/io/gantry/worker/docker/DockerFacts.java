@@ -7,6 +7,7 @@ import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.NetworkSettings;
 import com.github.dockerjava.api.model.Ports;
+import io.gantry.common.acs.AcsJson;
 import io.gantry.common.model.HostPort;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer;
@@ -20,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +50,11 @@ final class DockerFacts {
 
     static RuntimeFacts facts(InspectContainerResponse seen) {
         NetworkSettings network = seen.getNetworkSettings();
-        String address = network == null ? null : address(network);
+        String address =
+                labels(seen)
+                        .getOrDefault(
+                                DockerLabels.PAUSE_ADDRESS,
+                                network == null ? null : address(network));
         String name = seen.getName();
         String hostPorts = labels(seen).get(DockerLabels.HOST_PORTS);
         return new RuntimeFacts(
@@ -57,11 +63,7 @@ final class DockerFacts {
                 seen.getImageId(),
                 hostPorts == null
                         ? PortRanges.collected(
-                                bindings(
-                                        network == null || joinsNetwork(seen)
-                                                ? null
-                                                : network.getPorts()),
-                                labels(seen).get(DockerLabels.PORT_RANGES))
+                                published(seen), labels(seen).get(DockerLabels.PORT_RANGES))
                         : ofHost(hostPorts),
                 address,
                 startedAt(seen),
@@ -71,6 +73,24 @@ final class DockerFacts {
                         shownLabels(seen),
                         mounts(seen),
                         network == null ? null : ipv6(network)));
+    }
+
+    /** The labels with which a container shows the address and ports of its pause container. */
+    static Map<String, String> networkLabels(InspectContainerResponse pause) {
+        return Map.of(
+                DockerLabels.PAUSE_ADDRESS,
+                Objects.requireNonNullElse(address(pause.getNetworkSettings()), ""),
+                DockerLabels.PAUSE_BINDINGS,
+                AcsJson.mapper().writeValueAsString(published(pause)));
+    }
+
+    private static List<PortBinding> published(InspectContainerResponse seen) {
+        String ofPause = labels(seen).get(DockerLabels.PAUSE_BINDINGS);
+        if (ofPause != null) {
+            return List.of(AcsJson.mapper().readValue(ofPause, PortBinding[].class));
+        }
+        NetworkSettings network = seen.getNetworkSettings();
+        return bindings(network == null || joinsNetwork(seen) ? null : network.getPorts());
     }
 
     /** Podman shows the ports of the pause container on those that join its network. */

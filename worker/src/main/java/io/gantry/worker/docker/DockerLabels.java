@@ -20,6 +20,12 @@ final class DockerLabels {
     /** Ports of a container that were mapped as ranges, as in {@code 8000-8010/tcp}. */
     static final String PORT_RANGES = "io.gantry.port-ranges";
 
+    /** The bridge address of the pause container whose network a container joins. */
+    static final String PAUSE_ADDRESS = "io.gantry.pause-address";
+
+    /** The port bindings of that pause container, as JSON. */
+    static final String PAUSE_BINDINGS = "io.gantry.pause-bindings";
+
     static final String TASK_ARN = "com.amazonaws.ecs.task-arn";
     static final String CONTAINER_NAME = "com.amazonaws.ecs.container-name";
     static final String FAMILY = "com.amazonaws.ecs.task-definition-family";

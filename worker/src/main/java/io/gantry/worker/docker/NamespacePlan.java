@@ -4,7 +4,6 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Link;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
-import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.TaskNetworks;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ final class NamespacePlan {
 
     private static Link link(AcsTask task, String link) {
         String[] parts = link.split(":", 2);
-        return new Link(ContainerNames.container(task, parts[0]), parts[parts.length - 1]);
+        return new Link(BridgePauses.networkHolder(task, parts[0]), parts[parts.length - 1]);
     }
 
     /**

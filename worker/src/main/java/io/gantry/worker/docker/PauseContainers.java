@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,25 +63,30 @@ final class PauseContainers {
             PauseImage.provide(client);
             id = create(task, name, cgroupParent, vpc);
         }
+        start(id);
+        if (vpc != null && vpc.enforced()) {
+            InspectContainerResponse pause = client.inspectContainerCmd(id).exec();
+
+            settings.networks().attach(task, pid(id, pause), hosts(pause));
+        }
+        return id;
+    }
+
+    void start(String id) {
         try {
             client.startContainerCmd(id).exec();
         } catch (NotModifiedException runsAlready) {
             log.atTrace().addKeyValue("id", id).log("namespaces are held already");
         }
-        if (vpc != null && vpc.enforced()) {
-            InspectContainerResponse pause = client.inspectContainerCmd(id).exec();
-            String hosts = pause.getHostsPath();
-            settings.networks()
-                    .attach(
-                            task,
-                            pid(id, pause),
-                            hosts == null || hosts.isEmpty() ? null : Path.of(hosts));
-        }
-        return id;
+    }
+
+    static @Nullable Path hosts(InspectContainerResponse pause) {
+        String hosts = pause.getHostsPath();
+        return hosts == null || hosts.isEmpty() ? null : Path.of(hosts);
     }
 
     /** The engine's process ids mean nothing to a worker on another host or in a PID namespace. */
-    private static long pid(String id, InspectContainerResponse pause) throws IOException {
+    static long pid(String id, InspectContainerResponse pause) throws IOException {
         Long pid = pause.getState().getPidLong();
         Path cgroup = Path.of("/proc/" + pid + "/cgroup");
         if (pid == null || !Files.exists(cgroup) || !Files.readString(cgroup).contains(id)) {
@@ -118,15 +124,8 @@ final class PauseContainers {
 
     private String create(
             AcsTask task, String name, @Nullable String cgroupParent, @Nullable Addresses vpc) {
-        HostConfig host =
-                HostConfig.newHostConfig()
-                        .withNetworkMode("none")
-                        .withReadonlyRootfs(true)
-                        .withCapDrop(Capability.ALL)
-                        .withLogConfig(new LogConfig(LogConfig.LoggingType.NONE));
-        if (cgroupParent != null) {
-            host.withCgroupParent(cgroupParent);
-        }
+        CreateContainerCmd command = command(task, name, cgroupParent);
+        HostConfig host = Objects.requireNonNull(command.getHostConfig());
         if (NamespacePlan.sharesIpc(task)) {
             host.withIpcMode("shareable");
             Long shared = sharedMemory(task);
@@ -134,19 +133,15 @@ final class PauseContainers {
                 host.withShmSize(shared);
             }
         }
-        CreateContainerCmd command =
-                client.createContainerCmd(PauseImage.NAME)
-                        .withName(name)
-                        .withEntrypoint(PauseImage.PROGRAM)
-                        // It ignores SIGTERM, and Podman waits out the timeout before it removes a
-                        // container.
-                        .withStopTimeout(0)
-                        .withHostConfig(host)
-                        .withLabels(DockerLabels.of(settings, task, NAME));
+
         if (vpc != null) {
             configureNetwork(task, vpc, host, command);
             accounts.assign(task, host);
         }
+        return create(name, command);
+    }
+
+    String create(String name, CreateContainerCmd command) {
         try {
             return command.exec().getId();
         } catch (DockerException another) {
@@ -157,6 +152,27 @@ final class PauseContainers {
             }
             return there;
         }
+    }
+
+    /** Describes a pause container without a network. */
+    CreateContainerCmd command(AcsTask task, String name, @Nullable String cgroupParent) {
+        HostConfig host =
+                HostConfig.newHostConfig()
+                        .withNetworkMode("none")
+                        .withReadonlyRootfs(true)
+                        .withCapDrop(Capability.ALL)
+                        .withLogConfig(new LogConfig(LogConfig.LoggingType.NONE));
+        if (cgroupParent != null) {
+            host.withCgroupParent(cgroupParent);
+        }
+        return client.createContainerCmd(PauseImage.NAME)
+                .withName(name)
+                .withEntrypoint(PauseImage.PROGRAM)
+                // It ignores SIGTERM, and Podman waits out the timeout before it removes a
+                // container.
+                .withStopTimeout(0)
+                .withHostConfig(host)
+                .withLabels(DockerLabels.of(settings, task, NAME));
     }
 
     /** The shared memory belongs to whoever holds the namespace, so it gets what most is asked. */

@@ -40,6 +40,9 @@ public final class DataPlane {
     private final Map<String, LocalVpc> applied = new HashMap<>();
     private final Map<String, WiredNode> wired = new HashMap<>();
 
+    /** The connected interfaces of proxies, by the name of their namespace. */
+    private final Map<String, Interface> proxies = new HashMap<>();
+
     /** The public addresses that are routed to each router. */
     private final Map<String, Set<String>> publicRoutes = new HashMap<>();
 
@@ -262,6 +265,7 @@ public final class DataPlane {
             new LocalVpc(vpc, tunnel).local().forEach(eni -> desired.add(names.taskNamespace(eni)));
         }
         routers.keySet().retainAll(desired);
+        proxies.keySet().retainAll(desired);
         applied.keySet().retainAll(desired);
         publicRoutes.keySet().retainAll(desired);
         disconnected.retainAll(desired);
@@ -343,6 +347,16 @@ public final class DataPlane {
             wired.put(node.id(), known);
         }
         return new WiredNode(node, known.namespace(), known.device());
+    }
+
+    /** Gives the proxy of a task in network mode bridge its namespace, unless it has one. */
+    Path wireProxy(VpcNetwork vpc, Interface eni) throws IOException {
+        String name = names.taskNamespace(eni);
+        if (!eni.equals(proxies.get(name))) {
+            createNamespace(vpc, eni, NetworkNames.mac(eni.id()));
+            proxies.put(name, eni);
+        }
+        return NetworkNames.NAMESPACES.resolve(name);
     }
 
     /** Forwards the listener ports of exactly these nodes. */

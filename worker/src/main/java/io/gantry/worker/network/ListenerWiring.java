@@ -2,6 +2,8 @@ package io.gantry.worker.network;
 
 import io.gantry.common.dns.DnsConfig;
 import io.gantry.common.traffic.BalancerNode;
+import io.gantry.common.traffic.ServiceConnectNamespace;
+import io.gantry.common.traffic.ServiceConnectNamespace.Client;
 import io.gantry.worker.network.VpcNetworks.Attachment;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,7 +12,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Connects balancer nodes and name servers to the VPCs that {@link VpcNetworks} has set up. */
+/**
+ * Connects balancer nodes, name servers and proxies to the VPCs that {@link VpcNetworks} has set
+ * up.
+ */
 public final class ListenerWiring {
     private final VpcNetworks networks;
     private final @Nullable DataPlane plane;
@@ -92,5 +97,43 @@ public final class ListenerWiring {
                             dns.select(dns.published())));
         }
         return servers;
+    }
+
+    /**
+     * Connects the network interfaces of Service Connect tasks in network mode bridge, after the
+     * last {@link VpcNetworks#update} has been applied.
+     *
+     * @param errors gets, by id, why a task is left out
+     */
+    public void wireBridgeTasks(
+            List<ServiceConnectNamespace> namespaces, Map<String, String> errors)
+            throws InterruptedException {
+        List<String> tasks =
+                namespaces.stream()
+                        .flatMap(each -> each.clients().stream())
+                        .filter(Client::onBridge)
+                        .map(Client::task)
+                        .toList();
+        if (!tasks.isEmpty()) {
+            networks.onLoop(
+                    () -> {
+                        tasks.forEach(task -> wireBridgeTask(task, errors));
+                        return tasks;
+                    });
+        }
+    }
+
+    private void wireBridgeTask(String task, Map<String, String> errors) {
+        Attachment found = networks.find(task);
+        if (plane == null || found == null) {
+            return;
+        }
+        try {
+            networks.serviceConnect()
+                    .wired(task)
+                    .linkInterface(plane.wireProxy(found.vpc(), found.eni()));
+        } catch (IOException failure) {
+            errors.put(task, String.valueOf(failure.getMessage()));
+        }
     }
 }

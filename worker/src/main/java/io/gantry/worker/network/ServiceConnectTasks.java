@@ -53,6 +53,10 @@ public final class ServiceConnectTasks {
         }
     }
 
+    WiredClient wired(String task) {
+        return WiredClient.of(directory, task);
+    }
+
     boolean contains(String task) {
         return tasks.contains(task);
     }
@@ -63,9 +67,9 @@ public final class ServiceConnectTasks {
      * @param hosts the task's hosts file; null to make one from the machine's
      * @return that file
      */
-    Path join(String task, Path namespace, @Nullable Path hosts)
+    Path join(WiredClient client, Path namespace, @Nullable Path hosts)
             throws IOException, InterruptedException {
-        WiredClient client = link(task, namespace, hosts);
+        link(client, namespace, hosts);
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!client.readHosts().contains(HostsFile.MARKER)) {
             if (System.nanoTime() - deadline >= 0) {
@@ -77,12 +81,11 @@ public final class ServiceConnectTasks {
         return client.hosts();
     }
 
-    private synchronized WiredClient link(String task, Path namespace, @Nullable Path hosts)
+    private synchronized void link(WiredClient client, Path namespace, @Nullable Path hosts)
             throws IOException {
-        var client = WiredClient.of(directory, task);
+
         if (!Files.exists(client.namespace()) || !Files.exists(client.hosts())) {
             client.link(namespace, hosts);
         }
-        return client;
     }
 }

@@ -64,16 +64,29 @@ public final class TaskAttachments implements TaskNetworks {
             networks.onLoop(() -> Objects.requireNonNull(plane).nameNamespace(eni, pid));
         }
         if (serviceConnect.contains(eni.task())) {
-            if (hosts == null || !Files.isWritable(hosts)) {
-                throw TaskNetworks.failure(
-                        "Service Connect needs to write the pause container's hosts file, which the worker cannot see: "
-                                + hosts);
-            }
+
             serviceConnect.join(
-                    eni.task(),
+                    serviceConnect.wired(eni.task()),
                     networks.onLoop(() -> Objects.requireNonNull(plane).nameNamespace(eni, pid)),
-                    hosts);
+                    writable(hosts));
         }
+    }
+
+    @Override
+    public void joinServiceConnect(AcsTask task, Path namespace, @Nullable Path hosts)
+            throws IOException, InterruptedException {
+        String id = task.arn().substring(task.arn().lastIndexOf('/') + 1);
+        serviceConnect.join(
+                serviceConnect.wired(id).container(namespace), namespace, writable(hosts));
+    }
+
+    private static Path writable(@Nullable Path hosts) {
+        if (hosts == null || !Files.isWritable(hosts)) {
+            throw TaskNetworks.failure(
+                    "Service Connect needs to write the pause container's hosts file, which the worker cannot see: "
+                            + hosts);
+        }
+        return hosts;
     }
 
     @Override
@@ -105,7 +118,10 @@ public final class TaskAttachments implements TaskNetworks {
         prefix.addAll(withFile(resolvConf, "/etc/resolv.conf"));
         String id = attachment.eni().task();
         if (serviceConnect.contains(id)) {
-            prefix.addAll(withFile(serviceConnect.join(id, namespace, null), "/etc/hosts"));
+            prefix.addAll(
+                    withFile(
+                            serviceConnect.join(serviceConnect.wired(id), namespace, null),
+                            "/etc/hosts"));
         }
         return prefix;
     }

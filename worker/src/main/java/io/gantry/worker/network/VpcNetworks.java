@@ -113,6 +113,10 @@ public final class VpcNetworks implements AutoCloseable {
         return obstacle == null;
     }
 
+    public boolean isEnforced() {
+        return plane != null;
+    }
+
     private static @Nullable WireGuardIdentity identity(Tunnel tunnel, Path file) {
         if (tunnel.isLoopback()) {
             return null;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Connects tasks in network mode awsvpc to their VPCs. All methods block. */
+/** Connects tasks to their VPCs and to Service Connect. All methods block. */
 public interface TaskNetworks {
     /** Where a task with a network namespace of its own finds metadata and credentials. */
     String ENDPOINT_ADDRESS = "169.254.170.2";
@@ -21,6 +21,11 @@ public interface TaskNetworks {
 
                 @Override
                 public void attach(AcsTask task, long pid, @Nullable Path hosts) {
+                    throw disabled();
+                }
+
+                @Override
+                public void joinServiceConnect(AcsTask task, Path namespace, @Nullable Path hosts) {
                     throw disabled();
                 }
 
@@ -58,6 +63,13 @@ public interface TaskNetworks {
      * @return the prefix that runs a command in it
      */
     List<String> createNamespace(AcsTask task) throws IOException, InterruptedException;
+
+    /**
+     * Waits for the Service Connect endpoints of one container in network mode bridge. They are
+     * served until the engine deletes the namespace's file.
+     */
+    void joinServiceConnect(AcsTask task, Path namespace, @Nullable Path hosts)
+            throws IOException, InterruptedException;
 
     static boolean isAwsvpc(AcsTask task) {
         return "awsvpc".equals(task.networkMode());

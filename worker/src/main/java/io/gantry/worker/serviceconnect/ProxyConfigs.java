@@ -177,7 +177,7 @@ public final class ProxyConfigs {
                                                 server.task(),
                                                 server.address(),
                                                 server.port(),
-                                                true,
+                                                !server.published(),
                                                 !server.ready(),
                                                 true))
                         .toList());

@@ -32,12 +32,17 @@ public final class OneTaskProxy implements AutoCloseable {
 
     /** The task's port 9000 is an ingress port for its port 8080. */
     public OneTaskProxy(OneTaskVpc vpc, String taskArn, Path directory) {
-        tasks = vpc.networks().serviceConnect();
-        client =
+        this(
+                vpc,
                 new Client(
                         taskArn.substring(taskArn.lastIndexOf('/') + 1),
                         ADDRESS,
-                        List.of(new Ingress(9000, 8080)));
+                        List.of(new Ingress(9000, 8080))));
+    }
+
+    public OneTaskProxy(OneTaskVpc vpc, Client client) {
+        tasks = vpc.networks().serviceConnect();
+        this.client = client;
         clients = new ServedClients(ListenerPorts.ADDRESS);
         var _ = main.scheduleWithFixedDelay(this::reconcile, 0, 20, TimeUnit.MILLISECONDS);
     }
@@ -56,6 +61,19 @@ public final class OneTaskProxy implements AutoCloseable {
                 new Alias(name, port),
                 new Settings(name, protocol, 60, 15, "x-test", null),
                 List.of(new Pool("all", 1, 1, List.of(new Server("self", ADDRESS, target, true)))));
+    }
+
+    /** An alias on port 80 for a port of the host's loopback. */
+    public static Endpoint published(String name, int hostPort) {
+        return new Endpoint(
+                new Alias(name, 80),
+                new Settings(name, AppProtocol.HTTP, 60, 15, "x-test", null),
+                List.of(
+                        new Pool(
+                                "all",
+                                1,
+                                1,
+                                List.of(new Server("host", "127.0.0.1", hostPort, true, true)))));
     }
 
     public void serve(Endpoint... endpoints) {

@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.traffic.ServiceConnectNamespace.AppProtocol;
+import io.gantry.common.traffic.ServiceConnectNamespace.Client;
+import io.gantry.worker.core.RuntimeFacts;
 import io.gantry.worker.dataplane.OneTaskProxy;
 import io.gantry.worker.network.NetworkSettings.Mode;
 import io.gantry.worker.network.OneTaskVpc;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -66,6 +69,55 @@ final class ServiceConnectContainersTest {
                 assertThat(engine.failure(task, WEB))
                         .startsWith("ResourceInitializationError: ")
                         .contains("Service Connect needs a worker that runs as root");
+            }
+        }
+    }
+
+    private AcsTask bridged(AcsContainer... containers) {
+        return engine.task(containers)
+                .attachments(List.of(AcsTask.Attachment.SERVICE_CONNECT))
+                .build();
+    }
+
+    private OneTaskProxy bridgeProxy(OneTaskVpc vpc, boolean foreign) {
+        return new OneTaskProxy(vpc, new Client(engine.key(WEB).taskId(), "", List.of(), foreign));
+    }
+
+    @Test
+    void eachBridgeContainerKeepsItsNetworkSettingsAndOnlyTheOwnAccountCallsFromTheHost()
+            throws Exception {
+        AcsContainer server =
+                shell("web", "echo hello >/data/index.html; exec httpd -f -p 80 -h /data")
+                        .portMappings(List.of(new AcsContainer.PortMapping(80, 0, null, "tcp")))
+                        .build();
+        AcsContainer caller =
+                shell(
+                                "caller",
+                                "until wget -qO- http://peer/ 2>/dev/null; do sleep 0.1; done; wget -qO- http://back/; hostname; grep -c extra /etc/hosts; grep -c 127.0.0.9 /etc/resolv.conf; wget -qO- http://vpc/ 2>&1 | grep -o 502")
+                        .links(List.of("web:peer"))
+                        .dockerConfig(
+                                new AcsContainer.DockerConfig(
+                                        "1.19",
+                                        "{\"Hostname\":\"named\"}",
+                                        "{\"ExtraHosts\":[\"extra:127.0.0.8\"],\"Dns\":[\"127.0.0.9\"]}"))
+                        .build();
+        AcsContainer stranger = shell("stranger", "wget -qO- http://back/ 2>&1; true").build();
+        try (var vpc = new OneTaskVpc(Mode.ENFORCED, directory);
+                var proxy = bridgeProxy(vpc, false)) {
+            engine.restart(vpc.networks().tasks(), OneTaskVpc.ENDPOINT);
+            AcsTask task = bridged(server, caller);
+            proxy.serve();
+            RuntimeFacts facts = engine.start(task, server);
+            assertThat(facts.ipv4()).isNotEmpty();
+            var back = OneTaskProxy.published("back", facts.bindings().getFirst().hostPort());
+            // The task has no network interface from which to call the second.
+            proxy.serve(back, endpoint("vpc", 80, AppProtocol.HTTP, 80));
+            assertThat(engine.output(task, caller)).isEqualTo("hello\nhello\nnamed\n1\n1\n502\n");
+
+            engine.nextTask("210987654321");
+            try (var foreign = bridgeProxy(vpc, true)) {
+                foreign.serve(back);
+                assertThat(engine.output(bridged(stranger), stranger)).contains("502");
             }
         }
     }

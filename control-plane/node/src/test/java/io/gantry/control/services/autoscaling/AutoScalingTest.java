@@ -12,6 +12,8 @@ import io.gantry.control.services.ec2.Ec2Fixture;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.SetImpairment;
 import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
+import io.gantry.control.services.ecs.core.connect.InstanceSecurityGroups;
+import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -381,5 +383,29 @@ final class AutoScalingTest {
         user.createOrUpdateTags(r -> r.tags(allowed));
         assertThatThrownBy(() -> user.createOrUpdateTags(r -> r.tags(denied, allowed)))
                 .hasMessageContaining("not authorized");
+    }
+
+    @Test
+    void anInstanceHasTheSecurityGroupsOfItsTemplateInTheirVpc() {
+        String vpc = f.ec2.describeVpcs().vpcs().getFirst().vpcId();
+        String group =
+                f.ec2.createSecurityGroup(r -> r.vpcId(vpc).groupName("hosts").description("hosts"))
+                        .groupId();
+        f.ec2.createLaunchTemplateVersion(
+                r ->
+                        r.launchTemplateName("hosts")
+                                .sourceVersion("1")
+                                .launchTemplateData(d -> d.securityGroupIds(group)));
+        f.create(
+                r ->
+                        r.desiredCapacity(1)
+                                .launchTemplate(t -> t.launchTemplateName("hosts").version("2")));
+        f.join();
+        var state = f.node.log.state();
+        var worker = ClusterState.of(state).workers().values().findFirst().orElseThrow();
+        assertThat(InstanceSecurityGroups.of(state, worker, vpc)).containsExactly(group);
+        assertThat(InstanceSecurityGroups.of(state, worker, "vpc-other"))
+                .hasSize(1)
+                .doesNotContain(group);
     }
 }

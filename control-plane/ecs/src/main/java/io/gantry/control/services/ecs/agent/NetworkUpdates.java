@@ -142,10 +142,11 @@ final class NetworkUpdates {
             }
         }
         networks.replaceAll(vpc -> BalancerRoutes.addTo(root, vpc));
-        List<ServiceConnectNamespace> serviceConnect =
-                seen.stream()
-                        .flatMap(state -> ServiceConnectNamespaces.of(state, row.id()).stream())
-                        .toList();
+        var serviceConnect = new ArrayList<ServiceConnectNamespace>();
+        for (ClusterState state : seen) {
+            serviceConnect.addAll(
+                    ServiceConnectNamespaces.of(state, row.id(), isForeign(state.state(), root)));
+        }
         if (networks.equals(sent)
                 && serviceConnect.equals(sentServiceConnect)
                 && dns.equals(sentDns)

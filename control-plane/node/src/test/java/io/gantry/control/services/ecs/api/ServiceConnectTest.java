@@ -99,7 +99,7 @@ class ServiceConnectTest extends AwsvpcFixture {
     }
 
     private List<ServiceConnectNamespace> rendered() {
-        return ServiceConnectNamespaces.of(ClusterState.of(office.log.state()), worker);
+        return ServiceConnectNamespaces.of(ClusterState.of(office.log.state()), worker, false);
     }
 
     private Endpoint endpoint() {
@@ -340,7 +340,8 @@ class ServiceConnectTest extends AwsvpcFixture {
 
         ecs.registerTaskDefinition(
                 r ->
-                        r.family("bridged")
+                        r.family("hosted")
+                                .networkMode("host")
                                 .containerDefinitions(Office.container("main").memory(16).build()));
         assertThatThrownBy(
                         () ->
@@ -348,11 +349,11 @@ class ServiceConnectTest extends AwsvpcFixture {
                                         r ->
                                                 r.cluster("demo")
                                                         .serviceName("b")
-                                                        .taskDefinition("bridged")
+                                                        .taskDefinition("hosted")
                                                         .desiredCount(1)
                                                         .serviceConnectConfiguration(
                                                                 c -> c.enabled(true))))
-                .hasMessageContaining("only in network mode awsvpc");
+                .hasMessageContaining("only the network modes awsvpc and bridge");
         assertThat(discoveryArns()).isEmpty();
     }
 

@@ -4,12 +4,11 @@ import io.gantry.common.model.IpRange;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.DefaultVpc;
-import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
+import io.gantry.control.services.ec2.core.TcpRules;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 
 /** Decides whether a client could reach a file system over NFS, as it would have to in AWS. */
 public final class MountTargetAccess {
@@ -55,25 +54,12 @@ public final class MountTargetAccess {
 
     private static boolean allows(
             View view, TaskInterface own, boolean egress, TaskInterface peer) {
-        return own.groups().stream()
-                .flatMap(group -> Ec2State.rulesOf(view, group))
-                .map(Resource::model)
-                .anyMatch(
-                        rule -> rule.isEgress() == egress && coversNfs(rule) && covers(rule, peer));
-    }
-
-    private static boolean coversNfs(SecurityGroupRule rule) {
-        return switch (rule.ipProtocol()) {
-            case "-1" -> true;
-            case "tcp", "6" -> rule.fromPort() <= NFS_PORT && NFS_PORT <= rule.toPort();
-            default -> false;
-        };
-    }
-
-    private static boolean covers(SecurityGroupRule rule, TaskInterface peer) {
-        return rule.referencedGroupInfo() != null
-                ? peer.groups().contains(rule.referencedGroupInfo().groupId())
-                : rule.cidrIpv4() != null
-                        && IpRange.ipv4(rule.cidrIpv4()).contains(IpRange.ipv4(peer.privateIp()));
+        return TcpRules.allow(
+                view,
+                own.groups(),
+                egress,
+                NFS_PORT,
+                peer.groups(),
+                range -> range.contains(IpRange.ipv4(peer.privateIp())));
     }
 }

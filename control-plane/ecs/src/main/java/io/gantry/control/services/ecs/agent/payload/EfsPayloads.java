@@ -102,6 +102,8 @@ public final class EfsPayloads {
                                         Objects.requireNonNullElse(efs.rootDirectory(), "")),
                                 efs.transitEncryption() == EFSTransitEncryption.ENABLED,
                                 principal,
-                                TaskInterfaces.of(state.state(), task.id().toString())));
+                                task.attachment() == null
+                                        ? null
+                                        : TaskInterfaces.of(state.state(), task.id().toString())));
     }
 }

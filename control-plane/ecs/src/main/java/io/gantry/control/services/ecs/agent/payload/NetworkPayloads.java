@@ -1,7 +1,9 @@
 package io.gantry.control.services.ecs.agent.payload;
 
 import io.gantry.common.acs.AcsNetworkInterface;
+import io.gantry.common.acs.AcsTask;
 import io.gantry.common.model.IpRange;
+import io.gantry.control.services.ecs.core.connect.BridgeTasks;
 import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
 import io.gantry.control.services.ecs.core.state.Task;
 import java.util.List;
@@ -43,5 +45,9 @@ final class NetworkPayloads {
                         attachment.privateDnsName(),
                         gateway,
                         null));
+    }
+
+    static List<AcsTask.Attachment> attachments(Task task) {
+        return BridgeTasks.includes(task) ? List.of(AcsTask.Attachment.SERVICE_CONNECT) : List.of();
     }
 }

@@ -129,6 +129,7 @@ public final class Payloads {
                 .volumes(definition.volumes().stream().map(each -> volume(task, each)).toList())
                 .associations(gpus(task))
                 .elasticNetworkInterfaces(NetworkPayloads.of(task))
+                .attachments(NetworkPayloads.attachments(task))
                 .zone(NetworkPayloads.zone(task))
                 .build();
     }

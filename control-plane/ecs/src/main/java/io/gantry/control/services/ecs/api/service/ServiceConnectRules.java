@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.api.service;
 import io.gantry.control.services.ecs.api.cluster.Namespaces;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.Members;
+import io.gantry.control.services.ecs.core.connect.BridgeTasks;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectSpec;
 import io.gantry.control.services.ecs.core.state.Cluster;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -151,14 +152,19 @@ final class ServiceConnectRules {
     }
 
     /** Validates a spec's configuration against the task definition that it is to run with. */
-    static void validate(Service spec, TaskDefinition definition) {
+    static void validate(Service spec, TaskDefinition definition, int level) {
         ServiceConnectSpec connect = ServiceConnectSpec.enabled(spec);
         if (connect == null) {
             return;
         }
-        if (definition.networkMode() != NetworkMode.AWSVPC) {
+        boolean bridge = BridgeTasks.isBridge(definition);
+        if (!bridge && definition.networkMode() != NetworkMode.AWSVPC) {
             throw ApiErrors.invalid(
-                    "Gantry supports Service Connect only in network mode awsvpc. Set the task definition's networkMode to awsvpc.");
+                    "Service Connect supports only the network modes awsvpc and bridge.");
+        }
+        if (bridge && level < BridgeTasks.LEVEL) {
+            throw ApiErrors.invalid(
+                    "Service Connect cannot be used in network mode bridge until all nodes are upgraded to feature level 3.");
         }
         List<ServiceConnectService> services = connect.configuration().services();
         services.forEach(service -> validate(service, definition));

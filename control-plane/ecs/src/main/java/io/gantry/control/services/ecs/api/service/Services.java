@@ -107,7 +107,7 @@ public final class Services {
         CodeDeployRules.validate(spec, state.level());
         if (row != null) {
             LoadBalancerRules.validate(state, spec, row.definition());
-            ServiceConnectRules.validate(spec, row.definition());
+            ServiceConnectRules.validate(spec, row.definition(), state.level());
             RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
         }
         DeploymentRules.checkLevel(spec.deploymentConfiguration(), state.level());
@@ -256,7 +256,7 @@ public final class Services {
         // A service whose target group is gone can still be scaled in.
         if (row != null && (deploys || request.deploymentConfiguration() != null)) {
             LoadBalancerRules.validate(state, spec, row.definition());
-            ServiceConnectRules.validate(spec, row.definition());
+            ServiceConnectRules.validate(spec, row.definition(), state.level());
             RegistryRules.validate(state, spec.serviceRegistries(), row.definition());
         }
         return new ServiceCommand.UpdateService(

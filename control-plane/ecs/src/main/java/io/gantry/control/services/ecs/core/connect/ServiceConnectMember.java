@@ -4,6 +4,7 @@ import io.gantry.common.model.TaskId;
 import io.gantry.common.traffic.ServiceConnectNamespace.Alias;
 import io.gantry.common.traffic.ServiceConnectNamespace.Settings;
 import io.gantry.control.kernel.state.Table;
+import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import java.util.List;
 import java.util.stream.Stream;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A service's part in Service Connect, derived from its deployments and tasks in each command that
- * changes them. Workers' endpoints depend on no other table.
+ * changes them. Workers' endpoints are rendered again when it changes.
  *
  * @param revisions its deployments that use Service Connect, newest first
  * @param discoveryServices the ids of the Cloud Map services that were created for it
@@ -43,8 +44,16 @@ public record ServiceConnectMember(
         public static final Weights NONE = new Weights(0, 0);
     }
 
-    /** A task that has not stopped; it is ready if it gets new requests. */
-    public record Instance(TaskId task, String vpcId, String address, boolean ready) {}
+    /**
+     * A task that has not stopped; it is ready if it gets new requests.
+     *
+     * @param vpcId empty in network mode bridge, where the address is its container instance's
+     */
+    public record Instance(TaskId task, String vpcId, String address, boolean ready) {
+        public boolean onBridge() {
+            return vpcId.isEmpty();
+        }
+    }
 
     /**
      * A deployment of the service.
@@ -87,5 +96,13 @@ public record ServiceConnectMember(
         return revisions.stream()
                 .filter(each -> each.namespaceId().equals(namespaceId))
                 .flatMap(each -> each.ports().stream());
+    }
+
+    /** The revisions of all services in a namespace. */
+    public static Stream<Revision> revisionsIn(View view, String namespaceId) {
+        return view.get(TABLE)
+                .values()
+                .flatMap(member -> member.revisions().stream())
+                .filter(each -> each.namespaceId().equals(namespaceId));
     }
 }

@@ -11,75 +11,117 @@ import io.gantry.common.traffic.ServiceConnectNamespace.Server;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
+import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Instance;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Port;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Revision;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Weights;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Renders the endpoints that the tasks of one worker can call. */
 public final class ServiceConnectNamespaces {
-    /** Addresses mean nothing outside their VPC, so a client sees only the tasks in its own. */
-    private record Scope(String namespaceId, String vpcId) {}
+    /**
+     * Clients that see the same servers. Addresses mean nothing outside their VPC, so a client sees
+     * only the awsvpc tasks in its own.
+     *
+     * @param vpcId empty for bridge tasks without a network interface
+     * @param groups the security groups that limit calls to host ports; null if none do
+     */
+    private record Scope(String namespaceId, String vpcId, @Nullable List<String> groups) {}
 
     private record Source(Revision revision, Port port) {}
 
-    private ServiceConnectNamespaces() {}
+    private final ClusterState state;
+    private final boolean foreign;
+    private final boolean callsFromHost;
+    private final Map<String, Boolean> hasHostPorts = new HashMap<>();
+
+    private ServiceConnectNamespaces(ClusterState state, @Nullable Worker worker, boolean foreign) {
+        this.state = state;
+        this.foreign = foreign;
+        callsFromHost =
+                !foreign
+                        && worker != null
+                        && worker.attributes()
+                                .containsKey(ServiceConnectNamespace.BRIDGE_CAPABILITY);
+    }
 
     @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
     public static boolean changed(State before, State after) {
         return before.get(ServiceConnectMember.TABLE) != after.get(ServiceConnectMember.TABLE);
     }
 
-    public static List<ServiceConnectNamespace> of(ClusterState state, WorkerId worker) {
+    /** The state is foreign if it is of another account than the worker. */
+    public static List<ServiceConnectNamespace> of(
+            ClusterState state, WorkerId worker, boolean foreign) {
         if (state.state().get(ServiceConnectMember.TABLE).size() == 0) {
             return List.of();
         }
+        var renderer = new ServiceConnectNamespaces(state, state.workers().get(worker), foreign);
         var clients = new LinkedHashMap<Scope, List<Client>>();
-        state.aliveOn(worker).forEach(task -> addClient(state.state(), task, clients));
+        state.aliveOn(worker).forEach(task -> renderer.addClient(task, clients));
         return clients.entrySet().stream()
                 .map(
                         each ->
                                 new ServiceConnectNamespace(
-                                        endpoints(state.state(), each.getKey()), each.getValue()))
+                                        renderer.endpoints(each.getKey()), each.getValue()))
                 .toList();
     }
 
-    private static void addClient(State state, Task task, Map<Scope, List<Client>> clients) {
+    private void addClient(Task task, Map<Scope, List<Client>> clients) {
         ServiceKey service = task.service();
         ServiceConnectMember member =
-                service == null ? null : state.get(ServiceConnectMember.TABLE, service);
+                service == null ? null : state.state().get(ServiceConnectMember.TABLE, service);
         Revision revision = member == null ? null : member.revision(task.deployment());
-        TaskInterface eni =
-                revision == null ? null : TaskInterfaces.of(state, task.id().toString());
-        if (revision == null || eni == null) {
+        if (revision == null) {
             return;
         }
-        List<Ingress> ingress =
-                revision.ports().stream()
-                        .filter(port -> port.ingressPort() != port.containerPort())
-                        .map(port -> new Ingress(port.ingressPort(), port.containerPort()))
-                        .toList();
-        clients.computeIfAbsent(
-                        new Scope(revision.namespaceId(), eni.vpcId()), _ -> new ArrayList<>())
-                .add(new Client(task.id().toString(), eni.privateIp(), ingress));
+        String id = task.id().toString();
+        String namespace = revision.namespaceId();
+        TaskInterface eni = TaskInterfaces.of(state.state(), id);
+        if (BridgeTasks.includes(task)) {
+            var scope = new Scope(namespace, eni == null ? "" : eni.vpcId(), null);
+            clients.computeIfAbsent(scope, _ -> new ArrayList<>())
+                    .add(new Client(id, "", List.of(), foreign));
+        } else if (eni != null) {
+            var scope =
+                    new Scope(
+                            namespace, eni.vpcId(), hasHostPorts(namespace) ? eni.groups() : null);
+            clients.computeIfAbsent(scope, _ -> new ArrayList<>())
+                    .add(new Client(id, eni.privateIp(), ingress(revision), foreign));
+        }
     }
 
-    private static List<Endpoint> endpoints(State state, Scope scope) {
+    private boolean hasHostPorts(String namespaceId) {
+        return hasHostPorts.computeIfAbsent(
+                namespaceId,
+                id ->
+                        ServiceConnectMember.revisionsIn(state.state(), id)
+                                .flatMap(each -> each.instances().stream())
+                                .anyMatch(Instance::onBridge));
+    }
+
+    private static List<Ingress> ingress(Revision revision) {
+        return revision.ports().stream()
+                .filter(port -> port.ingressPort() != port.containerPort())
+                .map(port -> new Ingress(port.ingressPort(), port.containerPort()))
+                .toList();
+    }
+
+    private List<Endpoint> endpoints(Scope scope) {
         var sources = new LinkedHashMap<Alias, List<Source>>();
         for (Revision revision :
-                state.get(ServiceConnectMember.TABLE)
-                        .values()
-                        .flatMap(member -> member.revisions().stream())
-                        .filter(each -> each.namespaceId().equals(scope.namespaceId()))
-                        .toList()) {
+                ServiceConnectMember.revisionsIn(state.state(), scope.namespaceId()).toList()) {
             for (Port port : revision.ports()) {
                 if (port.alias() != null) {
                     sources.computeIfAbsent(port.alias(), _ -> new ArrayList<>())
@@ -98,7 +140,7 @@ public final class ServiceConnectNamespaces {
                 .toList();
     }
 
-    private static List<Pool> pools(List<Source> sources, Scope scope) {
+    private List<Pool> pools(List<Source> sources, Scope scope) {
         if (sources.getFirst().revision().weights() == null) {
             return List.of(
                     new Pool(
@@ -110,7 +152,7 @@ public final class ServiceConnectNamespaces {
         return sources.stream().map(each -> weightedPool(each, scope)).toList();
     }
 
-    private static Pool weightedPool(Source source, Scope scope) {
+    private Pool weightedPool(Source source, Scope scope) {
         Weights weights = Objects.requireNonNullElse(source.revision().weights(), Weights.NONE);
         return new Pool(
                 Long.toString(source.revision().number()),
@@ -119,15 +161,34 @@ public final class ServiceConnectNamespaces {
                 servers(source, scope).toList());
     }
 
-    private static Stream<Server> servers(Source source, Scope scope) {
+    private Stream<Server> servers(Source source, Scope scope) {
         return source.revision().instances().stream()
-                .filter(each -> each.vpcId().equals(scope.vpcId()))
-                .map(
-                        each ->
-                                new Server(
-                                        each.task().toString(),
-                                        each.address(),
-                                        source.port().ingressPort(),
-                                        each.ready()));
+                .flatMap(each -> Stream.ofNullable(server(each, source.port(), scope)));
+    }
+
+    /** Null if the scope's clients cannot call it. */
+    private @Nullable Server server(Instance instance, Port port, Scope scope) {
+        String id = instance.task().toString();
+        if (!instance.onBridge()) {
+            return instance.vpcId().equals(scope.vpcId())
+                    ? new Server(id, instance.address(), port.ingressPort(), instance.ready())
+                    : null;
+        }
+        Task task = state.tasks().get(instance.task());
+        Worker host = task == null ? null : state.workers().get(task.worker());
+        Integer hostPort = task == null ? null : BridgeTasks.hostPort(state, task, port);
+        // In a task's own network namespace, a loopback address would be the task itself.
+        if (host == null
+                || hostPort == null
+                || (!callsFromHost && instance.address().startsWith("127."))) {
+            return null;
+        }
+        var server = new Server(id, instance.address(), hostPort, instance.ready(), true);
+        List<String> groups = scope.groups();
+        return groups == null
+                        || InstanceSecurityGroups.allowEgress(
+                                state.state(), scope.vpcId(), groups, host, server)
+                ? server
+                : null;
     }
 }

@@ -4,6 +4,7 @@ import io.gantry.common.model.IdSource;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.capacity.Platform;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Launch;
+import io.gantry.control.services.ecs.core.connect.BridgeTasks;
 import io.gantry.control.services.ecs.core.schedule.Constraints;
 import io.gantry.control.services.ecs.core.schedule.ManagedNeed;
 import io.gantry.control.services.ecs.core.state.ClusterState;
@@ -62,8 +63,7 @@ public final class Launches {
                                         new ServiceRevision.Key(
                                                 service.key(), service.primary().number()));
         var spec = revision == null ? service.spec() : revision.spec();
-        return definition
-                .footprint()
+        return BridgeTasks.footprint(spec, definition)
                 .in(spec.networkConfiguration())
                 .with(TaskVolumes.of(service, spec, definition));
     }

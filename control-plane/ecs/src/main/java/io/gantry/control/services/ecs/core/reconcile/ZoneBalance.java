@@ -80,14 +80,15 @@ public final class ZoneBalance {
                                 definition.definition(), service.spec().placementConstraints()));
         Set<WorkerId> failedOn =
                 LaunchFailures.workersOf(state, service.key().cluster(), service.key().group());
+        Footprint footprint = Launches.footprint(state, service, definition);
         Predicate<Worker> suits =
                 worker ->
                         !worker.impaired()
                                 && !worker.excluded(state.nowMillis())
                                 && !failedOn.contains(worker.id())
-                                && Fit.hasAttributes(worker, definition.footprint())
+                                && Fit.hasAttributes(worker, footprint)
                                 && constraints.meets(worker);
-        Footprint footprint = Launches.footprint(state, service, definition);
+
         int room = Math.min(Reconciler.MAX_STARTS, service.maximum() - census.alive());
         return parts(service).stream()
                 .flatMap(

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.core.schedule;
 
 import io.gantry.control.services.ecs.core.capacity.Capacity;
+import io.gantry.control.services.ecs.core.connect.BridgeTasks;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Footprint;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -51,7 +52,7 @@ public record DaemonNeed(Service service, TaskDefinitionRow definition, Constrai
         return worker.status() == Worker.Status.ACTIVE
                 && !worker.lost()
                 && Capacity.of(launchType(service.spec().launchTypeAsString()), null).has(worker)
-                && Fit.hasAttributes(worker, definition.footprint())
+                && Fit.hasAttributes(worker, BridgeTasks.footprint(service.spec(), definition))
                 && constraints.meets(worker);
     }
 

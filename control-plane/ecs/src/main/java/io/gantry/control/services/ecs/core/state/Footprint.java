@@ -4,6 +4,7 @@ import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
 import io.gantry.control.kernel.state.Interned;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.AwsVpcConfiguration;
 import software.amazon.awssdk.services.ecs.model.NetworkConfiguration;
@@ -69,5 +70,16 @@ public record Footprint(
                         gpus,
                         configuration.awsvpcConfiguration(),
                         volume);
+    }
+
+    /** The same for a machine that has one more attribute. */
+    public Footprint requiring(String attribute) {
+        return new Footprint(
+                resources,
+                ports,
+                Stream.concat(attributes.stream(), Stream.of(attribute)).toList(),
+                gpus,
+                network,
+                volume);
     }
 }

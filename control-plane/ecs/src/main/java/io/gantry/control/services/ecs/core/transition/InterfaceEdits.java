@@ -6,6 +6,7 @@ import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Launch;
 import io.gantry.control.services.ecs.core.command.TaskCommand.Start;
+import io.gantry.control.services.ecs.core.connect.BridgeTasks;
 import io.gantry.control.services.ecs.core.schedule.SubnetSelector;
 import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -76,7 +77,7 @@ final class InterfaceEdits {
 
     /** Does nothing if the task has no interface, or has it no longer. */
     void release(Task task) {
-        if (task.attachment() != null) {
+        if (task.attachment() != null || BridgeTasks.includes(task)) {
             TaskInterfaces.release(edit.tx, task.id().toString());
         }
     }

@@ -5,6 +5,7 @@ import io.gantry.control.kernel.state.Reply.Cause;
 import io.gantry.control.kernel.state.Reply.Refused;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
+import io.gantry.control.services.ecs.core.connect.BridgeTasks;
 import io.gantry.control.services.ecs.core.connect.DiscoveryServices;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Instance;
@@ -15,6 +16,7 @@ import io.gantry.control.services.ecs.core.connect.ServiceConnectSpec;
 import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
+import io.gantry.control.services.ecs.core.state.HostAddress;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceDeployment;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
@@ -24,6 +26,7 @@ import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,12 +63,13 @@ final class ServiceConnectEdits {
         return row == null ? List.of() : connect.ports(row.definition());
     }
 
-    /** Takes the service's tasks that have not stopped. */
-    void reconcile(Service service, Supplier<Stream<Task>> tasks) {
+    /** Takes a function for the tasks of a service that have not stopped. */
+    void reconcile(Service service, Function<Service, Stream<Task>> tasksOf) {
         ServiceConnectMember before = edit.tx.get(ServiceConnectMember.TABLE, service.key());
         if (before == null && ServiceConnectSpec.enabled(service.spec()) == null) {
             return;
         }
+        Supplier<Stream<Task>> tasks = () -> tasksOf.apply(service);
         List<Revision> revisions =
                 service.deployments().stream()
                         .flatMap(each -> Stream.ofNullable(revision(service, each, before, tasks)))
@@ -83,6 +87,7 @@ final class ServiceConnectEdits {
         } else if (!after.equals(before)) {
             edit.tx.put(ServiceConnectMember.TABLE, after);
         }
+        new BridgeInterfaceEdits(edit, tasksOf).reconcile(before, after);
     }
 
     private @Nullable Revision revision(
@@ -105,12 +110,12 @@ final class ServiceConnectEdits {
                 connect.namespaceId(),
                 ports,
                 weights(service, number, known),
-                ports.isEmpty()
-                        ? List.of()
-                        : tasks.get()
-                                .filter(task -> task.deployment() == number)
-                                .flatMap(this::instance)
-                                .toList());
+                tasks.get()
+                        .filter(task -> task.deployment() == number)
+                        // No other change tells a worker of a client without an interface.
+                        .filter(task -> !ports.isEmpty() || BridgeTasks.includes(task))
+                        .flatMap(this::instance)
+                        .toList());
     }
 
     private Stream<Instance> instance(Task task) {
@@ -120,6 +125,10 @@ final class ServiceConnectEdits {
                         && task.passing()
                         && !task.lost()
                         && !TaskHealth.hasExited(task);
+        if (BridgeTasks.includes(task)) {
+            return Stream.ofNullable(HostAddress.of(edit.worker(task.worker())))
+                    .map(address -> new Instance(task.id(), "", address, ready));
+        }
         TaskInterface eni = TaskInterfaces.of(edit.tx, task.id().toString());
         return eni == null
                 ? Stream.of()

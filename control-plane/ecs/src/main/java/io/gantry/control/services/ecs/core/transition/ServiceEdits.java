@@ -375,7 +375,7 @@ final class ServiceEdits {
             }
         }
         edit.serviceRows().put(key, settled);
-        new ServiceConnectEdits(edit).reconcile(settled, () -> tasks(service));
+        new ServiceConnectEdits(edit).reconcile(settled, this::tasks);
     }
 
     private static boolean isIdle(Service service) {

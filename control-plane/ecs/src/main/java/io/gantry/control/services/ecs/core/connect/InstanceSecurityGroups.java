@@ -1,0 +1,76 @@
+package io.gantry.control.services.ecs.core.connect;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.model.IpRange;
+import io.gantry.common.traffic.ServiceConnectNamespace.Server;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.autoscaling.core.AutoScalingState;
+import io.gantry.control.services.autoscaling.core.Machine;
+import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.ec2.core.LaunchTemplateRows;
+import io.gantry.control.services.ec2.core.TcpRules;
+import io.gantry.control.services.ec2.core.VpcRows;
+import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ec2.model.LaunchTemplateVersion;
+import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
+
+/** Decides how the security groups of a VPC treat a container instance, which is outside it. */
+public final class InstanceSecurityGroups {
+    private InstanceSecurityGroups() {}
+
+    /** The VPC's groups that the instance's launch template names, or else its default group. */
+    public static List<String> of(View view, Worker worker, String vpcId) {
+        List<String> groups =
+                ofTemplate(view, worker)
+                        .flatMap(id -> Stream.ofNullable(Ec2State.GROUPS.find(view, id)))
+                        .filter(row -> row.model().vpcId().equals(vpcId))
+                        .map(Resource::id)
+                        .toList();
+        return groups.isEmpty() ? List.of(VpcRows.defaultGroupId(vpcId)) : groups;
+    }
+
+    private static Stream<String> ofTemplate(View view, Worker worker) {
+        return Stream.ofNullable(worker.attributes().get(Machine.GROUP_ATTRIBUTE))
+                .flatMap(name -> Stream.ofNullable(AutoScalingState.find(view, name)))
+                .flatMap(group -> group.machines().stream())
+                .filter(machine -> machine.id().equals(worker.instanceId()))
+                .flatMap(machine -> Stream.ofNullable(version(view, machine)))
+                .flatMap(version -> groupsOf(version.launchTemplateData()));
+    }
+
+    private static @Nullable LaunchTemplateVersion version(View view, Machine machine) {
+        var template = machine.spec().template();
+        var row =
+                LaunchTemplateRows.find(
+                        view, template.launchTemplateId(), template.launchTemplateName());
+        return row == null ? null : LaunchTemplateRows.version(view, row, template.version());
+    }
+
+    private static Stream<String> groupsOf(ResponseLaunchTemplateData data) {
+        return Stream.concat(
+                data.securityGroupIds().stream(),
+                data.networkInterfaces().stream().flatMap(each -> each.groups().stream()));
+    }
+
+    /**
+     * Whether a task's groups let it call a host port: by the instance's groups or address, or by a
+     * range within the VPC, where AWS has its instances.
+     */
+    static boolean allowEgress(
+            View view, String vpcId, List<String> groups, Worker worker, Server server) {
+        List<String> cidrs = Check.present(Ec2State.VPCS.find(view, vpcId), vpcId).model().cidrs();
+        return TcpRules.allow(
+                view,
+                groups,
+                true,
+                server.port(),
+                of(view, worker, vpcId),
+                range ->
+                        range.contains(IpRange.lenient(server.address()))
+                                || cidrs.stream().map(IpRange::ipv4).anyMatch(range::overlaps));
+    }
+}
