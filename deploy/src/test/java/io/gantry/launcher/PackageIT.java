@@ -62,6 +62,7 @@ final class PackageIT {
             assertThatItsCacheFits(program, kind.command());
         }
         assertThatItsCacheFits(program, "launcher");
+        assertThatNoSecurityProviderIsMissing(program.resolve("runtime"));
 
         int port = TestPorts.reserve(10);
         Path data = directory.resolve("node");
@@ -135,6 +136,23 @@ final class PackageIT {
                                 "--version"),
                         Map.of());
         assertThat(output).contains("sharing");
+    }
+
+    /** The JVM would search the whole class path for it before the first TLS connection. */
+    private void assertThatNoSecurityProviderIsMissing(Path runtime) throws Exception {
+        List<String> listed =
+                Files.readAllLines(runtime.resolve("conf/security/java.security")).stream()
+                        .filter(line -> line.startsWith("security.provider."))
+                        .map(line -> line.replaceFirst(".*=", "Provider name: "))
+                        .toList();
+        assertThat(
+                        complete(
+                                List.of(
+                                        runtime.resolve("bin/java").toString(),
+                                        "-XshowSettings:security:providers",
+                                        "-version"),
+                                Map.of()))
+                .contains(listed);
     }
 
     /** Fails unless the command ends well. */
