@@ -182,7 +182,7 @@ final class Forwarding {
         if (exchange.entry != null) {
             exchange.entry.sentToTarget = Instant.now();
         }
-        if (!chosen.http2()) {
+        if (!chosen.http2() && group.endpoint == null) {
             opened.putHeader("Host", authority.toString());
         }
         opened.earlyHintsHandler(marked -> InterimResponses.relay(exchange, marked));
@@ -380,7 +380,8 @@ final class Forwarding {
         } else if (sent.version() == HttpVersion.HTTP_2) {
             if (!headSent) {
                 // Vert.x's pool never gets back the place of a stream that has not begun.
-                sent.setChunked(true).writeHead();
+                sent.headers().clear();
+                sent.setMethod(HttpMethod.OPTIONS).setURI("*").setChunked(true).writeHead();
             }
             sent.reset(HTTP2_CANCEL);
         } else {

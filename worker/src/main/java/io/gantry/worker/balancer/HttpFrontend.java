@@ -33,8 +33,11 @@ final class HttpFrontend implements Frontend {
     static final int MAX_STREAMS = 128;
     private static final int MAX_SERVICE_CONNECT_STREAMS = 1_024;
 
-    /** Bounds what is queued for a client. One stalled upload leaves room for the others. */
-    private static final int CONNECTION_WINDOW_BYTES = 256 * 1024;
+    /**
+     * Renewed when half of it is consumed, which {@link #MAX_STREAMS} stalled uploads do not
+     * prevent.
+     */
+    private static final int CONNECTION_WINDOW_BYTES = 2 * MAX_STREAMS * 64 * 1024;
 
     /** A connection with more cancelled streams in a window is closed. */
     private static final int MAX_RESETS = 5_000;

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -85,6 +86,10 @@ final class InterimResponses {
             if (message instanceof HttpResponse head && isInterim(head.status().code())) {
                 head.headers().setInt(STATUS, head.status().code());
                 head.setStatus(HttpResponseStatus.EARLY_HINTS);
+            }
+            if (message instanceof HttpResponse head && !HttpUtil.isKeepAlive(head)) {
+                // Vert.x hides that a response is in HTTP/1.0, where closing is the default.
+                head.headers().add("connection", "close");
             }
             context.fireChannelRead(message);
         }

@@ -92,6 +92,10 @@ final class Upstream implements TargetChoice.Candidate {
                 .setTrustAll(true)
                 .setVerifyHost(false)
                 .setKeepAliveTimeout(POOLED_IDLE_SECONDS)
+
+                // Streams have their own windows. Netty holds back all of them once one has more to
+                // send than this.
+                .setHttp2ConnectionWindowSize(1 << 30)
                 .setHttp2MultiplexingLimit(HttpFrontend.MAX_STREAMS)
                 .setInitialSettings(
                         new Http2Settings()

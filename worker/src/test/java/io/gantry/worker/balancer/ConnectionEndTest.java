@@ -102,10 +102,11 @@ final class ConnectionEndTest {
         assertThat(readHead(target)).isEqualTo("GET /");
     }
 
-    @Test
-    void theBodyArrivesAlthoughBothSidesCloseAfterAnEarlyResponse() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"HTTP/1.1 202 Accepted|Connection: close", "HTTP/1.0 202 Accepted"})
+    void theBodyArrivesAlthoughBothSidesCloseAfterAnEarlyResponse(String head) throws Exception {
         begin(Protocol.HTTP, UPLOAD);
-        write(target, "HTTP/1.1 202 Accepted|Connection: close|Content-Length: 0||");
+        write(target, head + "|Content-Length: 0||");
         readHead(client);
         var sending = send(client, LARGE, true);
         assertThat(target.getInputStream().readAllBytes().length).isEqualTo(LARGE);

@@ -22,6 +22,8 @@ final class Http2StreamsTest {
     @AutoClose private final BalancerFixture balancer = new BalancerFixture();
     private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
 
+    private volatile boolean largeSent;
+
     private static Message get(String path) {
         return new Message("GET " + path, List.of("host: a"), "", List.of());
     }
@@ -34,7 +36,9 @@ final class Http2StreamsTest {
                         request -> {
                             connections.add(request.connection());
                             if (request.path().equals("/large")) {
-                                request.response().end("x".repeat(32 << 20));
+                                request.response()
+                                        .end("x".repeat(32 << 20))
+                                        .onComplete(_ -> largeSent = true);
                             } else if (!request.path().equals("/silent")) {
                                 request.response().putHeader("x", "x".repeat(12_000)).end("ok");
                             }
@@ -85,6 +89,7 @@ final class Http2StreamsTest {
             client.getOutputStream().write("GET /large HTTP/1.0\r\n\r\n".getBytes(ISO_8859_1));
             Message.readHead(client.getInputStream());
             Thread.sleep(1_000);
+            assertThat(largeSent).isFalse();
             assertThat(client.getInputStream().readAllBytes().length).isEqualTo(32 << 20);
         }
     }
