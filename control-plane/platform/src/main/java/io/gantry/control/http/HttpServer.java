@@ -50,7 +50,8 @@ public final class HttpServer implements AutoCloseable {
     private static final int LONGEST_LINE_BYTES = 16 << 10;
     static final int MAX_HEADERS = 100;
     private static final int MAX_RESETS_PER_SECOND = 1_000;
-    private static final int IDLE_SECONDS = 180;
+    private static final int MAX_STREAMS = 128;
+    static final int IDLE_SECONDS = 180;
 
     /** As long as the slowest request may take. */
     private static final int DRAIN_SECONDS = 5;
@@ -175,7 +176,7 @@ public final class HttpServer implements AutoCloseable {
                 new HttpServerOptions()
                         .setInitialSettings(
                                 new Http2Settings()
-                                        .setMaxConcurrentStreams(limits.maxConnections())
+                                        .setMaxConcurrentStreams(MAX_STREAMS)
                                         .setMaxHeaderListSize(
                                                 LARGEST_HEADERS_BYTES + LONGEST_LINE_BYTES))
                         // Each stream has its own window, so a paused one must not block the

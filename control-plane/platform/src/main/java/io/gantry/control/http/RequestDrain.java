@@ -51,6 +51,7 @@ final class RequestDrain {
     }
 
     private void discard(Buffer part) {
+        StreamLimiter.frameRead(request);
         bytes += part.length();
         closeIfDone();
     }

@@ -63,7 +63,17 @@ final class StreamLimiter extends Http2ConnectionAdapter {
     static void exemptBody(HttpServerRequest request) {
         Meter meter = meterOf(request);
         if (meter != null) {
+            meter.exempt = true;
             meter.stopReceiving();
+        }
+    }
+
+    /** Reports that a frame of an exempt body has left the queue of Vert.x. */
+    static void frameRead(HttpServerRequest request) {
+        Meter meter = meterOf(request);
+        if (meter != null) {
+            meter.queuedFrames = Math.max(0, meter.queuedFrames - 1);
+            meter.charge();
         }
     }
 
@@ -146,8 +156,13 @@ final class StreamLimiter extends Http2ConnectionAdapter {
         public int onDataRead(
                 ChannelHandlerContext from, int id, ByteBuf data, int padding, boolean last)
                 throws Http2Exception {
+            if (!data.isReadable() && !last) {
+                // Vert.x would queue it, and no window limits their number.
+                return padding;
+            }
             Meter meter = meters.get(id);
             if (meter != null) {
+                meter.queuedFrames++;
                 meter.addReceived(data.readableBytes());
             }
             return super.onDataRead(from, id, data, padding, last);
@@ -164,6 +179,16 @@ final class StreamLimiter extends Http2ConnectionAdapter {
 
         private long receivedBytes;
         private long unsentBytes;
+
+        /**
+         * The window limits the bytes of an exempt body, but not the memory that tiny frames take.
+         */
+        private long queuedFrames;
+
+        private boolean exempt;
+
+        /** Present while a response waits for the client. */
+        private @Nullable ScheduledFuture<?> sendDeadline;
 
         Meter(HttpServerRequest request) {
             this.request = request;
@@ -190,8 +215,8 @@ final class StreamLimiter extends Http2ConnectionAdapter {
         void addReceived(int bytes) {
             if (deadline != null) {
                 receivedBytes += bytes + ConnectionLimiter.PART_OVERHEAD_BYTES;
-                charge();
             }
+            charge();
         }
 
         void stopReceiving() {
@@ -205,6 +230,18 @@ final class StreamLimiter extends Http2ConnectionAdapter {
 
         void addUnsent(int bytes) {
             unsentBytes += bytes;
+            if (sendDeadline != null && bytes < 0) {
+                sendDeadline.cancel(false);
+                sendDeadline = null;
+            }
+            if (sendDeadline == null && unsentBytes > 0) {
+                sendDeadline =
+                        context.executor()
+                                .schedule(
+                                        () -> reset(Http2Error.CANCEL),
+                                        HttpServer.IDLE_SECONDS,
+                                        TimeUnit.SECONDS);
+            }
             charge();
         }
 
@@ -213,7 +250,8 @@ final class StreamLimiter extends Http2ConnectionAdapter {
         }
 
         private void charge() {
-            budget.update(this, isClosed() ? 0 : receivedBytes + unsentBytes)
+            long queuedBytes = exempt ? queuedFrames * ConnectionLimiter.PART_OVERHEAD_BYTES : 0;
+            budget.update(this, isClosed() ? 0 : receivedBytes + queuedBytes + unsentBytes)
                     .forEach(Holder::evict);
         }
 

@@ -38,7 +38,11 @@ final class StreamedBody extends InputStream {
         this.context = context;
         this.request = request;
         request.pause()
-                .handler(parts::add)
+                .handler(
+                        received -> {
+                            StreamLimiter.frameRead(request);
+                            parts.add(received);
+                        })
                 .endHandler(_ -> parts.add(END))
                 .exceptionHandler(
                         cause -> {

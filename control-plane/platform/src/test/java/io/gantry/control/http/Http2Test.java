@@ -57,6 +57,7 @@ class Http2Test implements TransferEndpoint {
                             .setHttp2ClearTextUpgrade(false)
                             .setHttp2ConnectionWindowSize(1 << 24));
     private final CompletableFuture<IOException> readFailure = new CompletableFuture<>();
+    private final CompletableFuture<Integer> stalled = new CompletableFuture<>();
     private HttpServer server;
     private HttpClientConnection connection;
 
@@ -95,6 +96,7 @@ class Http2Test implements TransferEndpoint {
 
     @AfterEach
     void close() {
+        readFailure.cancel(false);
         threads.shutdownNow();
         vertx.close().await();
     }
@@ -109,6 +111,10 @@ class Http2Test implements TransferEndpoint {
         try {
             return switch (head.path()) {
                 case "/count" -> text(200, "" + body.transferTo(OutputStream.nullOutputStream()));
+                case "/stall" -> {
+                    stalled.complete(body.read());
+                    yield text(200, readFailure.join().getMessage());
+                }
                 case "/host" -> text(200, head.header("host"));
                 case "/break" ->
                         new Reply(
@@ -279,5 +285,18 @@ class Http2Test implements TransferEndpoint {
         assertThat(raw(PREFACE, "")).doesNotContain("HTTP/1.1");
         assertThat(slow.await()).startsWith("408");
         assertStillServes();
+    }
+
+    @Test
+    void tinyFramesOfAnUploadCountAgainstTheBudget() {
+        start(10, LONG);
+        HttpClientRequest upload = request(HttpMethod.PUT, "/stall");
+        Future<String> answer = unfinished(upload, 1);
+        stalled.join();
+        for (int frame = 0; frame < 8_000 && !answer.isComplete(); frame++) {
+            upload.write("x").otherwiseEmpty().await();
+        }
+        assertThat(call(HttpMethod.POST, "/", 600_000)).startsWith("4");
+        assertThat(answer.await()).startsWith("503").contains("request-budget");
     }
 }
