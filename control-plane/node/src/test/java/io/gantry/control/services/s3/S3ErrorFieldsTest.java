@@ -1,36 +1,60 @@
 package io.gantry.control.services.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
-class S3ErrorFieldsTest {
+class S3ErrorFieldsTest implements ExecutionInterceptor {
     private static final String BUCKET = "data";
     private static final RequestBody BODY = RequestBody.fromString("12345");
 
-    private final S3Client s3 = new TestNode().client(S3Client.builder());
+    private final S3Client s3 =
+            new TestNode()
+                    .client(
+                            S3Client.builder()
+                                    .addPlugin(
+                                            config ->
+                                                    config.overrideConfiguration(
+                                                            o -> o.addExecutionInterceptor(this))));
+    private byte[] lastResponse;
 
     S3ErrorFieldsTest() {
         s3.createBucket(r -> r.bucket(BUCKET));
         s3.putObject(r -> r.bucket(BUCKET).key("k"), BODY);
     }
 
-    private static void names(ThrowingCallable call, String... elements) {
-        assertThat(
-                        catchThrowableOfType(AwsServiceException.class, call)
-                                .awsErrorDetails()
-                                .rawResponse()
-                                .asUtf8String())
-                .contains(elements);
+    /** The SDK drops the further fields of an error. */
+    @Override
+    public Optional<InputStream> modifyHttpResponseContent(
+            Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
+        return context.responseBody()
+                .map(
+                        body -> {
+                            lastResponse = SdkBytes.fromInputStream(body).asByteArray();
+                            return new ByteArrayInputStream(lastResponse);
+                        });
+    }
+
+    private void names(ThrowingCallable call, String... elements) {
+        assertThatThrownBy(call).isInstanceOf(AwsServiceException.class);
+        assertThat(lastResponse).asString(StandardCharsets.UTF_8).contains(elements);
     }
 
     private void copyFrom(String bucket, String key) {

@@ -71,6 +71,7 @@ public final class S3Endpoint implements TransferEndpoint {
         if (S3Request.isSignedForS3(head)) {
             // A bucket's rules must not open the node's own paths to other origins.
             return !head.method().equals(CorsRequest.PREFLIGHT)
+                    || S3Request.hostBucket(head, hostNames) != null
                     || !NODE_PATHS.contains(firstSegment(head));
         }
         if (!S3Request.isAnonymous(head)) {

@@ -4,8 +4,12 @@ import io.gantry.common.wire.Json;
 import io.gantry.common.wire.Shape;
 import io.gantry.control.aws.JsonForm;
 import io.gantry.control.services.s3.core.BucketRow;
+import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.s3.model.CORSConfiguration;
@@ -31,14 +35,26 @@ public record Setting<T extends SdkPojo>(String name, Class<T> type) {
     static final Setting<OwnershipControls> OWNERSHIP =
             new Setting<>("ownershipControls", OwnershipControls.class);
 
+    /** Each request for an object reads its bucket's rules, which can be 256 KiB. */
+    private static final Map<String, SoftReference<SdkPojo>> PARSED =
+            Collections.synchronizedMap(new WeakHashMap<>());
+
     public Optional<T> of(BucketRow bucket) {
-        return Optional.ofNullable(bucket.settings().get(name))
-                .map(
-                        json ->
-                                type.cast(
-                                        Json.TEXT.read(
-                                                json.getBytes(StandardCharsets.UTF_8),
-                                                Shape.Structure.of(type))));
+        return Optional.ofNullable(bucket.settings().get(name)).map(this::parse);
+    }
+
+    private T parse(String json) {
+        SoftReference<SdkPojo> cached = PARSED.get(json);
+        SdkPojo value = cached == null ? null : cached.get();
+        if (value == null || !type.isInstance(value)) {
+            value =
+                    type.cast(
+                            Json.TEXT.read(
+                                    json.getBytes(StandardCharsets.UTF_8),
+                                    Shape.Structure.of(type)));
+            PARSED.put(json, new SoftReference<>(value));
+        }
+        return type.cast(value);
     }
 
     String encode(T value) {
