@@ -199,13 +199,7 @@ final class SchedulesTest extends EventsFixture {
 
     @Test
     void anInputThatWouldBeIgnoredIsRejected() {
-        events.putRule(r -> r.name("r").scheduleExpression("rate(1 day)"));
-        var ofRule =
-                software.amazon.awssdk.services.eventbridge.model.Target.builder()
-                        .id("t")
-                        .arn(CLUSTER)
-                        .roleArn(job.roleArn())
-                        .ecsParameters(e -> e.taskDefinitionArn(JOB));
+
         var causes =
                 Map.of(
                         "{'MODE':'nightly'}",
@@ -228,16 +222,6 @@ final class SchedulesTest extends EventsFixture {
                                                             job.toBuilder()
                                                                     .input(json(input))
                                                                     .build())));
-                    fails(
-                            "ValidationException",
-                            cause,
-                            () ->
-                                    events.putTargets(
-                                            r ->
-                                                    r.rule("r")
-                                                            .targets(
-                                                                    ofRule.input(json(input))
-                                                                            .build())));
                 });
         Target universal =
                 Target.builder()

@@ -41,16 +41,15 @@ public record TargetValidator(HookTargets functions) {
             throw new IllegalArgumentException(
                     "The setting 'functions' has no address for " + arn + ".");
         }
-        validateInput(kind, target);
+        if (kind == TargetKind.OPERATION) {
+            TargetRequests.operation(target.arn(), input(target));
+        }
         return kind;
     }
 
-    /** Rejects a constant input of which the invocation would ignore a part. */
-    private static void validateInput(TargetKind kind, Target target) {
-        String input =
-                target.input() == null || target.input().isEmpty()
-                        ? "{}"
-                        : target.input().replace("<aws.scheduler.attempt-number>", "1");
+    /** Rejects a schedule's input of which the invocation would ignore a part. */
+    public static void validateInput(TargetKind kind, Target target) {
+        String input = input(target);
         if (kind == TargetKind.OPERATION) {
             SdkJson.validate(
                     EventJson.parseObject(input),
@@ -64,5 +63,11 @@ public record TargetValidator(HookTargets functions) {
                         "The input of an ECS target must be a JSON object with the task's overrides.");
             }
         }
+    }
+
+    private static String input(Target target) {
+        return target.input() == null || target.input().isEmpty()
+                ? "{}"
+                : target.input().replace("<aws.scheduler.attempt-number>", "1");
     }
 }

@@ -24,7 +24,6 @@ import io.gantry.control.services.scheduler.controller.ScheduleEncryption;
 import io.gantry.control.services.scheduler.controller.ScheduleTargets;
 import io.gantry.control.services.scheduler.core.ScheduleRow;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.scheduler.model.ActionAfterCompletion;
 import software.amazon.awssdk.services.scheduler.model.CreateScheduleRequest;
@@ -105,7 +105,7 @@ public record ScheduleApi(TargetValidator validator) {
     }
 
     private SdkPojo create(RequestContext context, CreateScheduleRequest request) {
-        ScheduleRow row = started(context, spec(context, request, context.node().clock().now()));
+        ScheduleRow row = started(context, spec(context, request, null));
         String group = group(request);
         // Before a data key is stored for the input.
         ScheduleGroupApi.GROUP.get(context.scope(), group);
@@ -128,7 +128,7 @@ public record ScheduleApi(TargetValidator validator) {
                         row -> {
                             ScheduleRow old = row.model();
                             GetScheduleResponse spec =
-                                    spec(context, request, old.spec().creationDate());
+                                    spec(context, request, encryption(context).decrypt(old).spec());
                             ScheduleRow changed =
                                     timing(spec).equals(timing(old.spec()))
                                             ? new ScheduleRow(
@@ -159,7 +159,8 @@ public record ScheduleApi(TargetValidator validator) {
                 .started(node.clock().nowMillis(), node.random().nextDouble());
     }
 
-    private GetScheduleResponse spec(RequestContext context, SdkPojo request, Instant created) {
+    private GetScheduleResponse spec(
+            RequestContext context, SdkPojo request, @Nullable GetScheduleResponse old) {
         GetScheduleResponse given = ModelCopy.into(GetScheduleResponse.builder(), request).build();
         RetryPolicy retry =
                 Objects.requireNonNullElse(
@@ -192,11 +193,12 @@ public record ScheduleApi(TargetValidator validator) {
                                                                         Invocation.MAX_AGE_SECONDS))
                                                         .build())
                                         .build())
-                        .creationDate(created)
+                        .creationDate(
+                                old == null ? context.node().clock().now() : old.creationDate())
                         .lastModificationDate(context.node().clock().now())
                         .build();
         validateTiming(spec);
-        validateTarget(context, spec);
+        validateTarget(context, spec, old);
         return spec;
     }
 
@@ -216,7 +218,8 @@ public record ScheduleApi(TargetValidator validator) {
                 "The StartDate must come before the EndDate.");
     }
 
-    private void validateTarget(RequestContext context, GetScheduleResponse spec) {
+    private void validateTarget(
+            RequestContext context, GetScheduleResponse spec, @Nullable GetScheduleResponse old) {
 
         String input = RequestMembers.text(spec, "Target.Input");
         ErrorType.VALIDATION.unless(
@@ -231,6 +234,15 @@ public record ScheduleApi(TargetValidator validator) {
         ErrorType.VALIDATION.unless(
                 (kind == TargetKind.EVENT_BUS) == (spec.target().eventBridgeParameters() != null),
                 "EventBridgeParameters must be specified for an event bus, and for no other target.");
+        // A schedule that was stored under looser rules can still be changed.
+        if (old == null || !input.equals(old.target().input())) {
+            ErrorType.VALIDATION.parsing(
+                    "Invalid Input. ",
+                    () -> {
+                        TargetValidator.validateInput(kind, ScheduleTargets.of(spec));
+                        return kind;
+                    });
+        }
         if (kind != TargetKind.TOPIC && !input.isEmpty()) {
             ErrorType.VALIDATION.parsing(
                     "Invalid Input. ",
