@@ -46,6 +46,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /** The command {@code gantry}. Exit codes: 0 done, 1 failed and said why, 2 not understood. */
@@ -173,21 +174,23 @@ final class GantryCommand implements Runnable {
         return Explanation.give(failure, command.getErr());
     }
 
-    /**
-     * Rejects arguments before a subcommand, which would ignore them and could call another
-     * installation.
-     */
+    /** Hands the options before a subcommand on to it. */
     private static int execute(ParseResult arguments) {
-        Integer help = CommandLine.executeHelpRequest(arguments);
-        if (help != null) {
-            return help;
-        }
         for (ParseResult parent = arguments; parent.hasSubcommand(); parent = parent.subcommand()) {
-            if (!parent.matchedArgs().isEmpty()) {
-                throw new CommandLine.ParameterException(
-                        parent.commandSpec().commandLine(),
-                        "Put all arguments after %s."
-                                .formatted(parent.subcommand().commandSpec().name()));
+            ParseResult child = parent.subcommand();
+            for (OptionSpec given : parent.matchedOptions()) {
+                OptionSpec same = child.commandSpec().findOption(given.longestName());
+                if (same == null) {
+                    parent.commandSpec()
+                            .commandLine()
+                            .getErr()
+                            .printf(
+                                    "%s has no option %s; it is ignored.%n",
+                                    child.commandSpec().qualifiedName(), given.longestName())
+                            .flush();
+                } else if (!child.hasMatchedOption(same)) {
+                    same.setValue(given.getValue());
+                }
             }
         }
         return new CommandLine.RunLast().execute(arguments);

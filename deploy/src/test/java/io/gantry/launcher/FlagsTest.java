@@ -140,18 +140,16 @@ class FlagsTest {
     }
 
     @Test
-    void aFlagBeforeASubcommandIsRejected() {
+    void aFlagBeforeASubcommandHasItsEffect() {
         var errors = new StringWriter();
-        assertThat(
-                        GantryCommand.commandLine("workers")
-                                .setErr(new PrintWriter(errors))
-                                .execute(
-                                        "workers",
-                                        "--json",
-                                        "keys",
-                                        "--endpoint=http://127.0.0.1:1"))
-                .isEqualTo(2);
-        assertThat(errors.toString()).contains("Put all arguments after keys.");
+        GantryCommand.commandLine("workers")
+                .setErr(new PrintWriter(errors))
+                .execute(
+                        "workers",
+                        "--credentials=/absent/key",
+                        "keys",
+                        "--endpoint=http://127.0.0.1:1");
+        assertThat(errors.toString()).contains("/absent/key");
     }
 
     @ParameterizedTest
