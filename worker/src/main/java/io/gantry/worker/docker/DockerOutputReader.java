@@ -100,8 +100,13 @@ final class DockerOutputReader implements OutputReader {
                 var _ = read(container, "tail=0");
             }
         }
-        if (isRunning(inspect())) {
+        container = inspect();
+        if (isRunning(container)) {
             throw new IOException("the engine closed the log of a running container");
+        }
+        // The local driver takes a torn record near the end for the end.
+        if (LogFrames.usesLocalDriver(container) && repair(container)) {
+            throw new IOException("the engine's log was damaged, and is repaired");
         }
     }
 

@@ -45,6 +45,7 @@ final class TornLocalLogs {
                                 LinkOption.NOFOLLOW_LINKS);
                 Arena arena = Arena.ofConfined()) {
             return repairRecords(
+                    file,
                     file.map(FileChannel.MapMode.READ_WRITE, 0, file.size(), arena).asByteBuffer(),
                     growing);
         } catch (InternalError pageFault) {
@@ -53,7 +54,8 @@ final class TornLocalLogs {
         }
     }
 
-    private static long repairRecords(ByteBuffer bytes, boolean growing) {
+    private static long repairRecords(FileChannel file, ByteBuffer bytes, boolean growing)
+            throws IOException {
         long damaged = 0;
         int intact = 0;
         int at = 0;
@@ -71,7 +73,12 @@ final class TornLocalLogs {
             at += length + EMPTY_RECORD_BYTES;
             intact = at;
         }
-        return growing ? damaged : damaged + zero(bytes, intact, bytes.limit());
+        if (growing) {
+            return damaged;
+        }
+        // The engine finds the last lines by walking back from the end.
+        file.truncate(intact);
+        return damaged + bytes.limit() - intact;
     }
 
     /** Negative unless a whole record with a source starts at the offset. */

@@ -123,6 +123,9 @@ final class DockerOutputReaderTest {
 
             assertThat(read(id)).as("cut after %d bytes", kept).isEqualTo("1\n3\n");
             assertThat(TornLocalLogs.repair(file, false)).isZero();
+            var last = new FakeEnd();
+            engine.runtime().streams().logs(id, new LogsAsk(false, 1, null, false), last);
+            assertThat(last.stdout()).isEqualTo("3\n");
         }
     }
 
