@@ -294,7 +294,7 @@ final class DockerImages {
                 } catch (IOException | RuntimeException failure) {
                     if (attempt >= settings.attempts()
                             || !PullErrors.mayPass(failure)
-                            || (PullErrors.isUnreachable(failure) && flight.hasCopy())) {
+                            || (PullErrors.isOutage(failure) && flight.hasCopy())) {
                         throw failure;
                     }
                     log.atWarn()

@@ -39,6 +39,17 @@ final class FargateImages {
     record Resolved(String image, @Nullable String digest, @Nullable ImageFallback fallback) {}
 
     private record Cached(Source source, DockerImages.Copy copy) {
+        boolean isLocal() {
+            return !source.access().equals(ImageAccess.AUTHORIZED)
+                    && (copy.local() || mayBeLocalBuild());
+        }
+
+        /** No user can push to a name without a slash. */
+        boolean needsNoPull() {
+            return isLocal()
+                    && (copy.preferred() || (copy.local() && !source.image().contains("/")));
+        }
+
         /** Every name without a host is Docker Hub's, which denies what it does not have. */
         boolean mayBeLocalBuild() {
             return copy.digest() == null
@@ -58,9 +69,7 @@ final class FargateImages {
             if (copy.preferred() && ImageName.of(source.image()).digest() != null) {
                 return use(cached, null);
             }
-            boolean inInstallation = source.access().equals(ImageAccess.AUTHORIZED);
-            if (!inInstallation
-                    && (copy.local() || (copy.preferred() && cached.mayBeLocalBuild()))) {
+            if (cached.needsNoPull()) {
                 return use(cached, ImageFallback.LOCAL);
             }
             fallback = fallback == null ? cached : fallback;
@@ -88,8 +97,7 @@ final class FargateImages {
         }
         if (fallback != null
                 && fallback.copy().digest() == null
-                && (fallback.mayBeLocalBuild()
-                        || rejections.stream().noneMatch(PullErrors::isDenied))) {
+                && (fallback.isLocal() || rejections.stream().noneMatch(PullErrors::isDenied))) {
             return use(fallback, ImageFallback.LOCAL);
         }
         throw (rejections.isEmpty() ? failures : rejections).getFirst();

@@ -28,10 +28,10 @@ final class PullErrors {
                     "dial (tcp|udp)|no such host|no route to host|network is unreachable|connection refused"
                             + "|i/o timeout|tls handshake timeout|client\\.timeout exceeded"
                             + "|context deadline exceeded|timed out after waiting");
-    // A proxy in front of a registry that is down, or a connection that broke.
+    // A registry that is down, or a connection that broke.
     private static final Pattern UNAVAILABLE =
             Pattern.compile(
-                    "bad gateway|service unavailable|gateway time-?out|connection reset|: eof\\b");
+                    "internal server error|bad gateway|service unavailable|gateway time-?out|connection reset|: eof\\b");
     private static final int CLIENT_ERRORS = 400;
     private static final int SERVER_ERRORS = 500;
     private static final int TOO_MANY = 429;

@@ -237,7 +237,8 @@ final class ImageAccessTest {
         assertThat(moved.imageDigest()).isEqualTo("sha256:moved");
         assertThat(moved.fallback()).isNull();
 
-        for (String outage : List.of(DOWN, "503 Service Unavailable")) {
+        for (String outage :
+                List.of(DOWN, "503 Service Unavailable", "500 Internal Server Error")) {
             failPulls(outage);
             assertThat(pull(PRIVATE, "1", null).fallback()).isEqualTo(ImageFallback.UNREACHABLE);
         }
@@ -297,5 +298,14 @@ final class ImageAccessTest {
         assertThat(pull(image, "1", null).imageDigest()).isEqualTo("sha256:moved");
         live.set(FakeEngine.text(500, "denied"));
         assertDenied(image, "1", null);
+    }
+
+    @Test
+    void aFargateTaskPullsALoadedImageThatItsRegistryHasToo() throws Exception {
+        behavior = PullBehavior.DEFAULT;
+        launchType = "FARGATE";
+        cache("team/app", List.of("registry.test/loaded:1"));
+        assertThat(pull("registry.test/loaded:1", "1", null).fallback()).isNull();
+        assertThat(engine.count(PULL)).isOne();
     }
 }
