@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +107,12 @@ public record IpRange(BigInteger network, int bits, int prefix) {
     /** The dotted form of an IPv4 address. */
     public static String format(long ip) {
         return (ip >> 24) + "." + ((ip >> 16) & 255) + "." + ((ip >> 8) & 255) + "." + (ip & 255);
+    }
+
+    /** This host, loopback, link-local, and multicast with the addresses above it. */
+    public boolean isReserved() {
+        return Stream.of("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3")
+                .anyMatch(range -> ipv4(range).contains(this));
     }
 
     public boolean isIpv6() {

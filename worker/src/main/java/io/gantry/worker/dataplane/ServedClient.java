@@ -60,11 +60,16 @@ final class ServedClient implements AutoCloseable {
         this.client = client;
         this.wired = wired;
         namespace = new NetworkNamespace(wired.namespace().toString());
-        vertx = Transports.in(namespace, client.foreign() ? namespace::call : Transports.HOST);
+        vertx =
+                Transports.in(
+                        namespace,
+                        client.foreign() ? namespace::call : Transports.HOST,
+                        Transports.ALL_CORES);
         vpc =
                 Transports.in(
                         namespace,
-                        client.onBridge() ? Transports.at(vpcNamespace) : namespace::call);
+                        client.onBridge() ? Transports.at(vpcNamespace) : namespace::call,
+                        1);
         egress = server(address);
         ingress = server(client.address());
     }

@@ -26,6 +26,7 @@ final class Transports {
         <T> T call(Supplier<T> create);
     }
 
+    static final int ALL_CORES = Runtime.getRuntime().availableProcessors();
     static final Sockets HOST = Supplier::get;
 
     private Transports() {}
@@ -47,6 +48,7 @@ final class Transports {
     /** Its servers share their address and port with those of another worker on the machine. */
     static Vertx inHost() {
         return vertx(
+                ALL_CORES,
                 new NioTransport() {
                     @Override
                     public ChannelFactory<? extends ServerChannel> serverChannelFactory(
@@ -73,12 +75,13 @@ final class Transports {
 
     /** Its sockets are in a network namespace. */
     static Vertx in(NetworkNamespace namespace) {
-        return in(namespace, namespace::call);
+        return in(namespace, namespace::call, ALL_CORES);
     }
 
     /** It listens in one network namespace, and may connect from another. */
-    static Vertx in(NetworkNamespace namespace, Sockets connections) {
+    static Vertx in(NetworkNamespace namespace, Sockets connections, int eventLoops) {
         return vertx(
+                eventLoops,
                 new NioTransport() {
                     @Override
                     public ChannelFactory<? extends Channel> channelFactory(boolean domain) {
@@ -101,11 +104,11 @@ final class Transports {
                 });
     }
 
-    private static Vertx vertx(NioTransport transport) {
+    private static Vertx vertx(int eventLoops, NioTransport transport) {
         return Vertx.builder()
                 .with(
                         new VertxOptions()
-                                .setEventLoopPoolSize(Runtime.getRuntime().availableProcessors())
+                                .setEventLoopPoolSize(eventLoops)
                                 .setWorkerPoolSize(1)
                                 .setInternalBlockingPoolSize(1))
                 .withTransport(new Custom(transport))

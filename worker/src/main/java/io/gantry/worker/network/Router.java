@@ -243,7 +243,11 @@ final class Router {
     void attach(Interface eni, String mac, Path namespace, @Nullable String loopbackBalancers)
             throws IOException {
         var task = new Shell(namespace);
-        if (!task.list("route show default").isEmpty()) {
+        // The interface of a bridge task's proxy can come back with another address.
+        if (!task.list("route show default").isEmpty()
+                && !task.list("address show to " + IpRange.ipv4Address(eni.privateIp()))
+                        .findValues("local")
+                        .isEmpty()) {
             return;
         }
         inside.delete(List.of("link del " + NetworkNames.device(eni)));

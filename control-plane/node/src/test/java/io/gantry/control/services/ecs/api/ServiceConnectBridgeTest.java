@@ -248,4 +248,11 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
         assertThat(ServiceConnectNamespaces.changed(before, office.log.state())).isTrue();
         assertThat(seenBy(task("bridged"), false).clients()).hasSize(1).allMatch(Client::onBridge);
     }
+
+    @Test
+    void noClientCallsAnInstanceAtAReservedAddress() {
+        capableWorker("224.0.0.7");
+        startBridged();
+        assertThat(servers(startInVpc(), false)).containsExactly("172.31.100.4:80");
+    }
 }

@@ -37,11 +37,6 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEn
  * port that one of their tasks publishes, so a balancer never calls a service of its host.
  */
 final class TargetRegistrations {
-    /** This host, loopback, link-local, and multicast with the reserved addresses above it. */
-    private static final List<IpRange> SPECIAL_RANGES =
-            Stream.of("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3")
-                    .map(IpRange::ipv4)
-                    .toList();
 
     /** A subnet begins with its own address and those of the router, the resolver and a spare. */
     private static final int RESERVED_ADDRESSES = 4;
@@ -113,7 +108,7 @@ final class TargetRegistrations {
     /** The subnet in which an address can be assigned to an interface, or null. */
     private static @Nullable Subnet subnetOf(List<Subnet> subnets, String id) {
         IpRange address = IpRange.ipv4Block(id + "/32");
-        if (address == null || SPECIAL_RANGES.stream().anyMatch(range -> range.contains(address))) {
+        if (address == null || address.isReserved()) {
             return null;
         }
         for (Subnet subnet : subnets) {

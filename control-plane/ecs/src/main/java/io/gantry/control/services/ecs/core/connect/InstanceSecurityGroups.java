@@ -20,6 +20,8 @@ import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 
 /** Decides how the security groups of a VPC treat a container instance, which is outside it. */
 public final class InstanceSecurityGroups {
+    private static final int MAX_SUBNET_PREFIX = 28;
+
     private InstanceSecurityGroups() {}
 
     /** The VPC's groups that the instance's launch template names, or else its default group. */
@@ -58,7 +60,7 @@ public final class InstanceSecurityGroups {
 
     /**
      * Whether a task's groups let it call a host port: by the instance's groups or address, or by a
-     * range within the VPC, where AWS has its instances.
+     * subnet of the VPC, where AWS has its instances.
      */
     static boolean allowEgress(
             View view, String vpcId, List<String> groups, Worker worker, Server server) {
@@ -71,6 +73,9 @@ public final class InstanceSecurityGroups {
                 of(view, worker, vpcId),
                 range ->
                         range.contains(IpRange.lenient(server.address()))
-                                || cidrs.stream().map(IpRange::ipv4).anyMatch(range::overlaps));
+                                || (range.prefix() <= MAX_SUBNET_PREFIX
+                                        && cidrs.stream()
+                                                .map(IpRange::ipv4)
+                                                .anyMatch(range::overlaps)));
     }
 }

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.connect;
 
+import io.gantry.common.model.IpRange;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.common.traffic.ServiceConnectNamespace.Alias;
@@ -177,10 +178,8 @@ public final class ServiceConnectNamespaces {
         Task task = state.tasks().get(instance.task());
         Worker host = task == null ? null : state.workers().get(task.worker());
         Integer hostPort = task == null ? null : BridgeTasks.hostPort(state, task, port);
-        // In a task's own network namespace, a loopback address would be the task itself.
-        if (host == null
-                || hostPort == null
-                || (!callsFromHost && instance.address().startsWith("127."))) {
+
+        if (host == null || hostPort == null || !isCallable(instance.address())) {
             return null;
         }
         var server = new Server(id, instance.address(), hostPort, instance.ready(), true);
@@ -190,5 +189,11 @@ public final class ServiceConnectNamespaces {
                                 state.state(), scope.vpcId(), groups, host, server)
                 ? server
                 : null;
+    }
+
+    /** In a task's own network namespace, a loopback address would be the task itself. */
+    private boolean isCallable(String address) {
+        IpRange ip = IpRange.ipv4Block(address + "/32");
+        return ip != null && (address.startsWith("127.") ? callsFromHost : !ip.isReserved());
     }
 }
