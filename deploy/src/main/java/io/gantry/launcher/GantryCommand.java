@@ -46,7 +46,6 @@ import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /** The command {@code gantry}. Exit codes: 0 done, 1 failed and said why, 2 not understood. */
@@ -127,7 +126,7 @@ final class GantryCommand implements Runnable {
                         .toList();
         var commandLine = new CommandLine(new GantryCommand());
         (named.isEmpty() ? all : named).forEach(commandLine::addSubcommand);
-        commandLine.setExecutionStrategy(GantryCommand::execute);
+        commandLine.setExecutionStrategy(FlagHandling::execute);
         commandLine.setExecutionExceptionHandler(GantryCommand::explain);
         commandLine.getSubcommands().values().forEach(GantryCommand::addHelp);
         // Set on this command alone: subcommands keep the standard layout.
@@ -172,27 +171,5 @@ final class GantryCommand implements Runnable {
 
     private static int explain(Exception failure, CommandLine command, ParseResult arguments) {
         return Explanation.give(failure, command.getErr());
-    }
-
-    /** Hands the options before a subcommand on to it. */
-    private static int execute(ParseResult arguments) {
-        for (ParseResult parent = arguments; parent.hasSubcommand(); parent = parent.subcommand()) {
-            ParseResult child = parent.subcommand();
-            for (OptionSpec given : parent.matchedOptions()) {
-                OptionSpec same = child.commandSpec().findOption(given.longestName());
-                if (same == null) {
-                    parent.commandSpec()
-                            .commandLine()
-                            .getErr()
-                            .printf(
-                                    "%s has no option %s; it is ignored.%n",
-                                    child.commandSpec().qualifiedName(), given.longestName())
-                            .flush();
-                } else if (!child.hasMatchedOption(same)) {
-                    same.setValue(given.getValue());
-                }
-            }
-        }
-        return new CommandLine.RunLast().execute(arguments);
     }
 }

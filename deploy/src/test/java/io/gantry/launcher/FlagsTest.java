@@ -25,7 +25,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,10 +36,6 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Checks that no command ignores one of its flags. */
 class FlagsTest {
-    /** These take the common options, but act on no cluster. */
-    private static final Pattern WITHOUT_CLUSTER =
-            Pattern.compile(
-                    "gantry (audit|console|transfer-leadership|backup create|snapshot save|chaos watchdog|(keys|members|tls|token) \\S+) --cluster");
 
     private final List<CommandSpec> commands = descendants(GantryCommand.commandLine()).toList();
 
@@ -59,11 +54,13 @@ class FlagsTest {
                         .withImportOption(new ImportOption.DoNotIncludeTests())
                         .importPackages("io.gantry.launcher", "io.gantry.bench");
         var unread = new ArrayList<String>();
+        var all = new ArrayList<String>();
         var parameters = new ArrayList<String>();
         for (CommandSpec command : commands) {
             Set<String> read = fieldsReadBy(command, classes);
             for (OptionSpec option : command.options()) {
                 String flag = command.qualifiedName() + ' ' + option.longestName();
+                all.add(flag);
                 if (!(option.userObject() instanceof Field field)) {
                     parameters.add(flag);
                 } else if (!option.usageHelp()
@@ -76,8 +73,10 @@ class FlagsTest {
         }
         assertThat(unread)
                 .contains("gantry tls ca --cluster")
-                .filteredOn(WITHOUT_CLUSTER.asMatchPredicate().negate())
-                .isEmpty();
+                .containsExactlyInAnyOrderElementsOf(
+                        all.stream()
+                                .filter(FlagHandling.WITHOUT_EFFECT.asMatchPredicate())
+                                .toList());
         assertThat(parameters)
                 .as("flags that are no fields, and so need a test of their own")
                 .containsExactlyInAnyOrder(
@@ -139,17 +138,17 @@ class FlagsTest {
         }
     }
 
-    @Test
-    void aFlagBeforeASubcommandHasItsEffect() {
+    @ParameterizedTest
+    @CsvSource({"workers, keys", "token, list", "token, revoke 1"})
+    void aFlagBeforeASubcommandHasItsEffectOrGetsAWarning(String command, String subcommand) {
         var errors = new StringWriter();
-        GantryCommand.commandLine("workers")
+        String line =
+                "%s --credentials=/absent/key --cluster=c %s --endpoint=http://127.0.0.1:1"
+                        .formatted(command, subcommand);
+        GantryCommand.commandLine(command)
                 .setErr(new PrintWriter(errors))
-                .execute(
-                        "workers",
-                        "--credentials=/absent/key",
-                        "keys",
-                        "--endpoint=http://127.0.0.1:1");
-        assertThat(errors.toString()).contains("/absent/key");
+                .execute(line.split(" ", -1));
+        assertThat(errors.toString()).contains("/absent/key", "--cluster has no effect");
     }
 
     @ParameterizedTest

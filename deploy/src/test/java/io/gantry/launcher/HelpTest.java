@@ -4,11 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -50,20 +47,5 @@ class HelpTest {
                 .filteredOn(command -> !command.equals("local-machine"))
                 .allSatisfy(command -> assertThat(help).contains("\n  " + command + ' '));
         assertThat(help).contains("\n  build ", "\n  package ", "\n  images ", "\n  test ");
-    }
-
-    @Test
-    void optionsBeforeASubcommandOfTokenAreRejected() {
-        for (String subcommand : List.of("list", "revoke 1")) {
-            var errors = new StringWriter();
-            String[] arguments =
-                    ("token --endpoint http://127.0.0.1:1 " + subcommand).split(" ", -1);
-            assertThat(
-                            GantryCommand.commandLine(arguments)
-                                    .setErr(new PrintWriter(errors))
-                                    .execute(arguments))
-                    .isEqualTo(2);
-            assertThat(errors.toString()).contains("Put all arguments after");
-        }
     }
 }
