@@ -294,7 +294,7 @@ final class DockerImages {
                 } catch (IOException | RuntimeException failure) {
                     if (attempt >= settings.attempts()
                             || !PullErrors.mayPass(failure)
-                            || (PullErrors.isOutage(failure) && flight.hasCopy())) {
+                            || (PullErrors.isUnreachable(failure) && flight.hasCopy())) {
                         throw failure;
                     }
                     log.atWarn()
