@@ -10,6 +10,7 @@ import java.lang.reflect.Proxy;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.Callable;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -69,7 +70,8 @@ public final class GatedNetty implements RpcType {
         public LogAppender newLogAppender(
                 RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
             return notices.with(
-                    ServerFactory.super.newLogAppender(withOwnLock(division), leader, follower));
+                    ServerFactory.super.newLogAppender(
+                            withOwnLock(division), withLostReplies(leader), follower));
         }
 
         @Override
@@ -126,6 +128,33 @@ public final class GatedNetty implements RpcType {
     }
 
     /**
+     * Ratis learns what a follower has only from its reply to new entries. If that reply times out,
+     * an idle group would never finish adding the follower or handing over to it. So any success
+     * counts too, for entries that both know to be committed.
+     */
+    private static LeaderState withLostReplies(LeaderState leader) {
+        return proxy(
+                LeaderState.class,
+                (_, method, arguments) -> {
+                    if (method.getName().equals("onAppendEntriesReply")
+                            && arguments[0] instanceof LogAppender appender
+                            && arguments[1] instanceof AppendEntriesReplyProto reply
+                            && reply.getResult() == AppendResult.SUCCESS) {
+                        FollowerInfo follower = appender.getFollower();
+                        long committed =
+                                Math.min(
+                                        reply.getFollowerCommit(),
+                                        appender.getRaftLog().getLastCommittedIndex());
+                        if (follower.updateMatchIndex(
+                                Math.min(committed, follower.getNextIndex() - 1))) {
+                            leader.onFollowerSuccessAppendEntries(follower);
+                        }
+                    }
+                    return invoke(leader, method, arguments);
+                });
+    }
+
+    /**
      * A follower may commit only what it is known to share with the leader (Raft, figure 2). Where
      * a request names no previous entry, Ratis 3.3.0 counts one too many: a heartbeat would commit
      * the first entry of a deposed leader, and the true one would be refused from then on.
@@ -156,20 +185,26 @@ public final class GatedNetty implements RpcType {
     }
 
     private static <T> T wrap(Class<T> type, T inner, Gated gated) {
-        InvocationHandler handler =
+        return proxy(
+                type,
                 (Object _, Method method, Object @Nullable [] arguments) -> {
                     boolean single = arguments != null && arguments.length == 1;
                     Object answer = single ? gated.answer(arguments[0]) : null;
-                    if (answer != null) {
-                        return answer;
-                    }
-                    try {
-                        return method.invoke(inner, arguments);
-                    } catch (InvocationTargetException failed) {
-                        throw failed.getCause();
-                    }
-                };
+                    return answer != null ? answer : invoke(inner, method, arguments);
+                });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private static Object invoke(Object target, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException failed) {
+            throw failed.getCause();
+        }
     }
 }
