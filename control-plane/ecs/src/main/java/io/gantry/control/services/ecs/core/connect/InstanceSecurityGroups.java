@@ -36,8 +36,8 @@ public final class InstanceSecurityGroups {
     }
 
     private static Stream<String> ofTemplate(View view, Worker worker) {
-        return Stream.ofNullable(worker.attributes().get(Machine.GROUP_ATTRIBUTE))
-                .flatMap(name -> Stream.ofNullable(AutoScalingState.find(view, name)))
+        String name = worker.attributes().getOrDefault(Machine.GROUP_ATTRIBUTE, "");
+        return Stream.ofNullable(AutoScalingState.find(view, name))
                 .flatMap(group -> group.machines().stream())
                 .filter(machine -> machine.id().equals(worker.instanceId()))
                 .flatMap(machine -> Stream.ofNullable(version(view, machine)))

@@ -126,8 +126,10 @@ final class ServiceConnectEdits {
                         && !task.lost()
                         && !TaskHealth.hasExited(task);
         if (BridgeTasks.includes(task)) {
-            return Stream.ofNullable(HostAddress.of(edit.worker(task.worker())))
-                    .map(address -> new Instance(task.id(), "", address, ready));
+            String address = HostAddress.of(edit.worker(task.worker()));
+            return address == null
+                    ? Stream.empty()
+                    : Stream.of(new Instance(task.id(), "", address, ready));
         }
         TaskInterface eni = TaskInterfaces.of(edit.tx, task.id().toString());
         return eni == null
