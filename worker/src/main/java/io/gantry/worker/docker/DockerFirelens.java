@@ -33,7 +33,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -213,9 +213,10 @@ final class DockerFirelens {
     }
 
     /** Delays the stop of a router until it has the output of the containers that have exited. */
-    void beforeStop(ContainerKey key, Predicate<ContainerKey> running) throws InterruptedException {
+    void beforeStop(ContainerKey key, Supplier<Set<ContainerKey>> exited)
+            throws InterruptedException {
         if (routers.remove(key)) {
-            forwarders.awaitDelivered(key.taskArn(), running.negate(), MAX_STOP_DELAY);
+            forwarders.awaitDelivered(key.taskArn(), exited.get()::contains, MAX_STOP_DELAY);
         }
     }
 

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.api.model.Statistics;
 import io.gantry.common.acs.AcsTask;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -353,9 +355,28 @@ public final class DockerRuntime implements ContainerRuntime {
                 order.key(),
                 Stage.STOP,
                 () -> {
-                    firelens.beforeStop(order.key(), key -> watch.running().containsKey(key));
+                    firelens.beforeStop(order.key(), () -> exitedOf(order.key().taskArn()));
                     watch.stop(order.key(), order.runtimeId(), order.timeoutMillis());
                 });
+    }
+
+    /** Inspects each, since a quick exit can be reported before the container's start returns. */
+    private Set<ContainerKey> exitedOf(String taskArn) {
+        var exited = new HashSet<ContainerKey>();
+        for (Container container : watch.list()) {
+            ContainerKey key =
+                    DockerLabels.key(Objects.requireNonNullElse(container.getLabels(), Map.of()));
+            FoundContainer found =
+                    key != null
+                                    && key.taskArn().equals(taskArn)
+                                    && !"running".equals(container.getState())
+                            ? inspect(container.getId())
+                            : null;
+            if (found != null && found.exit() != null) {
+                exited.add(found.key());
+            }
+        }
+        return exited;
     }
 
     @Override

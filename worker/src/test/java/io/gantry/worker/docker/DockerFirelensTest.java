@@ -31,40 +31,11 @@ final class DockerFirelensTest {
     @Test
     void deliversThroughAWorkerRestartAndRemovesItsFiles(@TempDir Path directory)
             throws IOException, InterruptedException {
-        AcsContainer router =
-                AcsContainer.of("router", Engine.IMAGE)
-                        .command(
-                                List.of(
-                                        "/usr/bin/perl",
-                                        "-e",
-                                        Files.readString(
-                                                Path.of("../deploy/src/test/firelens/router.pl"))))
-                        .mountPoints(
-                                PERL_DIRECTORIES.stream()
-                                        .map(
-                                                name ->
-                                                        new AcsContainer.MountPoint(
-                                                                name, '/' + name, true))
-                                        .toList())
-                        .dockerConfig(Engine.config("{\"User\":\"1234\"}"))
-                        .firelensConfiguration(
-                                new AcsContainer.FirelensConfiguration("fluentbit", Map.of()))
-                        .build();
+        AcsContainer router = router();
         AcsContainer app =
-                Engine.shell(
-                                "app",
-                                "trap 'seq 5000 >&2; printf last; exit' USR1; echo $FLUENT_HOST:$FLUENT_PORT; while :; do sleep 0.1; done")
-                        .dockerConfig(
-                                Engine.hostConfig(
-                                        "{\"LogConfig\":{\"Type\":\"awsfirelens\",\"Config\":{\"Name\":\"stdout\"}}}"))
-                        .build();
-        AcsTask task =
-                docker.task(router, app)
-                        .volumes(
-                                PERL_DIRECTORIES.stream()
-                                        .map(name -> AcsVolume.bind(name, '/' + name))
-                                        .toList())
-                        .build();
+                app(
+                        "trap 'seq 5000 >&2; printf last; exit' USR1; echo $FLUENT_HOST:$FLUENT_PORT; while :; do sleep 0.1; done");
+        AcsTask task = task(router, app);
         String taskId = docker.arn().replaceAll(".*/", "");
         docker.useFirelens(directory);
         RuntimeFacts routerFacts = docker.start(task, router);
@@ -94,5 +65,56 @@ final class DockerFirelensTest {
                 .endsWith(prefix + " stderr 5000");
         docker.runtime().remove(new AgentAction.RemoveTask(task, List.of(appId, routerId)));
         Engine.until("the task's files are removed", () -> !Files.exists(files));
+    }
+
+    @Test
+    void deliversTheOutputOfAContainerThatExitsBeforeItsStartReturns(@TempDir Path directory)
+            throws IOException, InterruptedException {
+        AcsContainer router = router();
+        AcsContainer app = app("echo crashed");
+        AcsTask task = task(router, app);
+        docker.useFirelens(directory);
+        String routerId = docker.start(task, router).runtimeId();
+        String appId = docker.create(task, app);
+        docker.client().startContainerCmd(appId).exec();
+        Engine.until("the app has exited", () -> !docker.runs(appId));
+
+        docker.runtime().stop(new AgentAction.Stop(docker.key(router), routerId, 10_000));
+        docker.exited(router);
+        assertThat(docker.log(routerId)).containsOnlyOnce(" stdout crashed");
+    }
+
+    private static AcsContainer router() throws IOException {
+        return AcsContainer.of("router", Engine.IMAGE)
+                .command(
+                        List.of(
+                                "/usr/bin/perl",
+                                "-e",
+                                Files.readString(Path.of("../deploy/src/test/firelens/router.pl"))))
+                .mountPoints(
+                        PERL_DIRECTORIES.stream()
+                                .map(name -> new AcsContainer.MountPoint(name, '/' + name, true))
+                                .toList())
+                .dockerConfig(Engine.config("{\"User\":\"1234\"}"))
+                .firelensConfiguration(
+                        new AcsContainer.FirelensConfiguration("fluentbit", Map.of()))
+                .build();
+    }
+
+    private static AcsContainer app(String script) {
+        return Engine.shell("app", script)
+                .dockerConfig(
+                        Engine.hostConfig(
+                                "{\"LogConfig\":{\"Type\":\"awsfirelens\",\"Config\":{\"Name\":\"stdout\"}}}"))
+                .build();
+    }
+
+    private AcsTask task(AcsContainer router, AcsContainer app) {
+        return docker.task(router, app)
+                .volumes(
+                        PERL_DIRECTORIES.stream()
+                                .map(name -> AcsVolume.bind(name, '/' + name))
+                                .toList())
+                .build();
     }
 }
