@@ -215,8 +215,9 @@ final class DockerFirelens {
     /** Delays the stop of a router until it has the output of the containers that have exited. */
     void beforeStop(ContainerKey key, Supplier<Set<ContainerKey>> exited)
             throws InterruptedException {
-        if (routers.remove(key)) {
+        if (routers.contains(key)) {
             forwarders.awaitDelivered(key.taskArn(), exited.get()::contains, MAX_STOP_DELAY);
+            routers.remove(key);
         }
     }
 

@@ -73,7 +73,8 @@ final class TornLocalLogs {
             at += length + EMPTY_RECORD_BYTES;
             intact = at;
         }
-        if (growing) {
+        // A restart policy may have started the container again.
+        if (growing || intact == bytes.limit() || file.size() != bytes.limit()) {
             return damaged;
         }
         // The engine finds the last lines by walking back from the end.
