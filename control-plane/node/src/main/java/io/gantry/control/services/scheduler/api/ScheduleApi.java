@@ -235,7 +235,9 @@ public record ScheduleApi(TargetValidator validator) {
                 (kind == TargetKind.EVENT_BUS) == (spec.target().eventBridgeParameters() != null),
                 "EventBridgeParameters must be specified for an event bus, and for no other target.");
         // A schedule that was stored under looser rules can still be changed.
-        if (old == null || !input.equals(old.target().input())) {
+        if (old == null
+                || !input.equals(old.target().input())
+                || !spec.target().arn().equals(old.target().arn())) {
             ErrorType.VALIDATION.parsing(
                     "Invalid Input. ",
                     () -> {
