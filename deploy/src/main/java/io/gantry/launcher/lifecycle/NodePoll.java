@@ -23,6 +23,9 @@ record NodePoll(List<NodeProbe> nodes) {
     /** How long to wait for an election, if a majority of the nodes may be up. */
     private static final Duration ELECTION_WAIT = Duration.ofSeconds(4);
 
+    /** On a busy machine, the first TLS handshakes of this process alone take seconds. */
+    private static final Duration FIRST_ANSWER_WAIT = Duration.ofSeconds(12);
+
     private static final long RETRY_MILLIS = 200;
 
     static NodePoll local(Session session) {
@@ -49,12 +52,15 @@ record NodePoll(List<NodeProbe> nodes) {
     }
 
     private static NodePoll await(StatusPages pages, List<Supplier<NodeProbe>> probes) {
-        long deadline = System.nanoTime() + ELECTION_WAIT.toNanos();
+        long begun = System.nanoTime();
         while (true) {
             var poll = new NodePoll(inParallel(probes));
             poll = poll.hasQuorum() ? poll : poll.withOtherMembers(pages);
             long maybeUp = poll.nodes.stream().filter(n -> n.outcome() != Outcome.DOWN).count();
-            if (poll.hasQuorum() || maybeUp < poll.majority() || System.nanoTime() - deadline > 0) {
+            Duration limit = poll.reachable() == 0 ? FIRST_ANSWER_WAIT : ELECTION_WAIT;
+            if (poll.hasQuorum()
+                    || maybeUp < poll.majority()
+                    || System.nanoTime() - begun > limit.toNanos()) {
                 return poll;
             }
             Patience.rest(RETRY_MILLIS);

@@ -14,6 +14,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -184,5 +186,14 @@ final class RemoteStatusReportTest {
         node.ready = false;
         assertThat(report(node, new FakeNode().down()).text())
                 .containsPattern("(?m)^- +yes +- +- .* set GANTRY_STATUS_TOKEN");
+    }
+
+    @Test
+    void aLateFirstAnswerIsNoOutage() throws IOException {
+        FakeNode late = new FakeNode();
+        late.leader = "n1";
+        late.ready = true;
+        CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS).execute(late::start);
+        assertThat(report(late).hasQuorum()).isTrue();
     }
 }
