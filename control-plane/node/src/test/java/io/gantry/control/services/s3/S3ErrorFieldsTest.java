@@ -20,6 +20,8 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
+import software.amazon.awssdk.services.s3.model.Transition;
 
 class S3ErrorFieldsTest implements ExecutionInterceptor {
     private static final String BUCKET = "data";
@@ -169,5 +171,47 @@ class S3ErrorFieldsTest implements ExecutionInterceptor {
                 s3.uploadPart(r -> r.bucket(BUCKET).key("k").uploadId(id).partNumber(number), BODY)
                         .eTag();
         return CompletedPart.builder().partNumber(number).eTag(etag).build();
+    }
+
+    @Test
+    void aTransitionIsAtMidnight() {
+        var rule =
+                LifecycleRule.builder()
+                        .id("r")
+                        .status("Enabled")
+                        .transitions(
+                                Transition.builder()
+                                        .storageClass("GLACIER")
+                                        .date(Instant.ofEpochSecond(1))
+                                        .build())
+                        .build();
+        names(
+                () ->
+                        s3.putBucketLifecycleConfiguration(
+                                r -> r.bucket(BUCKET).lifecycleConfiguration(c -> c.rules(rule))),
+                "midnight");
+    }
+
+    @Test
+    void aPolicyCanDenyAReferer() {
+        String policy =
+                """
+        {"Statement": [{"Effect": "Deny", "Principal": "*", "Action": "s3:GetObject",
+          "Resource": "arn:aws:s3:::data/*", "Condition": {"StringLike": {"aws:Referer": "*.test/*"}}}]}""";
+        s3.putBucketPolicy(r -> r.bucket(BUCKET).policy(policy));
+        assertThat(s3.getObjectAsBytes(r -> r.bucket(BUCKET).key("k")).asUtf8String())
+                .isEqualTo("12345");
+        names(
+                () ->
+                        s3.getObjectAsBytes(
+                                r ->
+                                        r.bucket(BUCKET)
+                                                .key("k")
+                                                .overrideConfiguration(
+                                                        o ->
+                                                                o.putHeader(
+                                                                        "Referer",
+                                                                        "http://a.test/"))),
+                "AccessDenied");
     }
 }

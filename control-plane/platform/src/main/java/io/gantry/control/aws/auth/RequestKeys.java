@@ -32,6 +32,10 @@ public final class RequestKeys {
         if (userAgent != null) {
             keys.put("aws:useragent", List.of(userAgent));
         }
+        String referer = caller.header("referer");
+        if (referer != null) {
+            keys.put("aws:referer", List.of(referer));
+        }
         return keys;
     }
 

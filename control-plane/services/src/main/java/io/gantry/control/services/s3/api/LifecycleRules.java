@@ -4,6 +4,7 @@ import io.gantry.common.wire.S3Binding;
 import io.gantry.common.wire.S3Request;
 import io.gantry.control.services.s3.core.Expiry;
 import io.gantry.control.services.s3.core.ObjectRow;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
@@ -129,6 +130,7 @@ final class LifecycleRules {
                                         filter.and())
                                 <= 1,
                 "A rule has one Prefix or one condition in its Filter; combine several with And.");
+        rule.transitions().forEach(transition -> requireMidnight(transition.date()));
         boolean byTags = !Expiry.filterOf(rule).tags().isEmpty();
         if (expiration != null) {
             boolean markers = Boolean.TRUE.equals(expiration.expiredObjectDeleteMarker());
@@ -138,12 +140,7 @@ final class LifecycleRules {
             Errors.requireArgument(
                     expiration.days() == null || expiration.days() > 0,
                     "'Days' for Expiration action must be a positive integer");
-            Errors.requireArgument(
-                    expiration.date() == null
-                            || expiration
-                                    .date()
-                                    .equals(expiration.date().truncatedTo(ChronoUnit.DAYS)),
-                    "'Date' must be at midnight GMT");
+            requireMidnight(expiration.date());
             Errors.require(
                     !markers || !byTags,
                     "InvalidRequest",
@@ -174,5 +171,11 @@ final class LifecycleRules {
 
     private static void requireWellFormed(boolean condition, String message) {
         Errors.require(condition, "MalformedXML", message);
+    }
+
+    private static void requireMidnight(@Nullable Instant date) {
+        Errors.requireArgument(
+                date == null || date.equals(date.truncatedTo(ChronoUnit.DAYS)),
+                "'Date' must be at midnight GMT");
     }
 }
