@@ -37,8 +37,11 @@ public final class InstanceSecurityGroups {
 
     private static Stream<String> ofTemplate(View view, Worker worker) {
         String name = worker.attributes().getOrDefault(Machine.GROUP_ATTRIBUTE, "");
-        return Stream.ofNullable(AutoScalingState.find(view, name))
-                .flatMap(group -> group.machines().stream())
+        var group = AutoScalingState.find(view, name);
+        if (group == null) {
+            return Stream.empty();
+        }
+        return group.machines().stream()
                 .filter(machine -> machine.id().equals(worker.instanceId()))
                 .flatMap(machine -> Stream.ofNullable(version(view, machine)))
                 .flatMap(version -> groupsOf(version.launchTemplateData()));
