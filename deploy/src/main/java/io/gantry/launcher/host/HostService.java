@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -178,27 +179,30 @@ record HostService(HostFiles files, Kind kind, Path home, Progress progress) {
 
     /** Polls for an answer while the service makes progress; then fails with the end of its log. */
     <T> T await(String what, Supplier<@Nullable T> poll) throws IOException {
-        long begun = System.nanoTime();
-        var wait = StartWait.BEGUN;
-        ProcessId process = null;
-        while (!wait.isStalled()) {
-            T answer = poll.get();
-            if (answer != null) {
-                return answer;
-            }
-            process = process != null && process.runs() ? process : process();
-            if (process == null && !hasSystemd()) {
-                break;
-            }
-            StartWait before = wait;
-            wait =
-                    wait.at(
-                            Duration.ofNanos(System.nanoTime() - begun),
-                            process == null ? 0 : process.residentMib() + process.writtenMib());
-            if (wait.elapsed().toMinutes() > before.elapsed().toMinutes()) {
-                progress.done("waiting for the %s to %s".formatted(kind.command(), what));
-            }
-            Patience.rest(wait.pauseMillis());
+        var probe =
+                new StartWait.Probe<IOException>() {
+                    private @Nullable ProcessId known;
+
+                    @Override
+                    public OptionalLong sizeMib() throws IOException {
+                        known = known != null && known.runs() ? known : process();
+                        if (known != null) {
+                            return OptionalLong.of(known.residentMib() + known.writtenMib());
+                        }
+                        // systemd starts it again.
+                        return hasSystemd() ? OptionalLong.of(0) : OptionalLong.empty();
+                    }
+                };
+        T answer =
+                StartWait.await(
+                        poll,
+                        probe,
+                        () ->
+                                progress.done(
+                                        "waiting for the %s to %s"
+                                                .formatted(kind.command(), what)));
+        if (answer != null) {
+            return answer;
         }
         String lines =
                 hasSystemd()

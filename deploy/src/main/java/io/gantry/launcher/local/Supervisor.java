@@ -2,17 +2,16 @@ package io.gantry.launcher.local;
 
 import io.gantry.common.disk.PrivateDirectory;
 import io.gantry.launcher.text.Failure;
-import io.gantry.launcher.text.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -160,21 +159,18 @@ public final class Supervisor {
 
     /** Waits for a condition while starting members make progress; false once they have stalled. */
     boolean awaitStart(List<Member> members, BooleanSupplier condition) {
-        long begun = System.nanoTime();
-        var wait = StartWait.BEGUN;
-        while (!condition.getAsBoolean()) {
-            // Written data does not count: a member that is up already could write without end.
-            long resident =
-                    members.stream()
-                            .map(this::find)
-                            .mapToLong(process -> process == null ? 0 : process.residentMib())
-                            .sum();
-            wait = wait.at(Duration.ofNanos(System.nanoTime() - begun), resident);
-            if (wait.isStalled()) {
-                return false;
-            }
-            Patience.rest(wait.pauseMillis());
-        }
-        return true;
+        // Written data does not count: a member that is up already could write without end.
+        StartWait.Probe<RuntimeException> resident =
+                () ->
+                        OptionalLong.of(
+                                members.stream()
+                                        .map(this::find)
+                                        .mapToLong(
+                                                process ->
+                                                        process == null ? 0 : process.residentMib())
+                                        .sum());
+        return StartWait.await(
+                        () -> condition.getAsBoolean() ? "started" : null, resident, () -> {})
+                != null;
     }
 }
