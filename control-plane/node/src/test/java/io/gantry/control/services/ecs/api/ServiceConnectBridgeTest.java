@@ -15,6 +15,7 @@ import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
@@ -254,5 +255,21 @@ class ServiceConnectBridgeTest extends AwsvpcFixture {
         capableWorker("224.0.0.7");
         startBridged();
         assertThat(servers(startInVpc(), false)).containsExactly("172.31.100.4:80");
+    }
+
+    @Test
+    void aTaskGetsItsInterfaceOnceAFullSubnetHasAnAddress() {
+        capableWorker("192.0.2.7");
+        startInVpc();
+        List<Task> others = run(10, in(A)).tasks();
+        Task bridged = startBridged();
+        Life.of(office, 60);
+        assertThat(holdsAddress(bridged)).isFalse();
+
+        stop(others.getFirst());
+        office.time.advance(Duration.ofSeconds(10));
+        office.submit(new Command.Tick());
+
+        assertThat(holdsAddress(bridged)).isTrue();
     }
 }

@@ -7,6 +7,7 @@ import io.gantry.control.services.ecs.core.connect.BridgeTasks;
 import io.gantry.control.services.ecs.core.connect.InstanceSecurityGroups;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember.Revision;
+import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * namespace has servers in a VPC. Its proxy calls them from there.
  */
 final class BridgeInterfaceEdits {
+    private static final long RETRY_MILLIS = 10_000;
+
     private final Transaction edit;
     private final Function<Service, Stream<Task>> tasksOf;
     private final Map<String, List<TaskInterface>> serversByNamespace = new HashMap<>();
@@ -59,10 +62,16 @@ final class BridgeInterfaceEdits {
                         .filter(BridgeTasks::includes)
                         .toList()) {
             Revision revision = member.revision(task.deployment());
-            if (revision != null) {
-                reconcileTask(
-                        task,
-                        serversByNamespace.computeIfAbsent(revision.namespaceId(), this::servers));
+            if (revision != null
+                    && !reconcileTask(
+                            task,
+                            serversByNamespace.computeIfAbsent(
+                                    revision.namespaceId(), this::servers))) {
+                // Aligned, so that all failures of a service share one deadline.
+                edit.due(
+                        RETRY_MILLIS - edit.nowMillis % RETRY_MILLIS,
+                        EcsDeadline.LOOK_AT_SERVICE,
+                        member.service());
             }
         }
     }
@@ -81,11 +90,12 @@ final class BridgeInterfaceEdits {
         return List.copyOf(bySubnet.values());
     }
 
-    private void reconcileTask(Task task, List<TaskInterface> servers) {
+    /** False if the task needs an interface and every server's subnet is full. */
+    private boolean reconcileTask(Task task, List<TaskInterface> servers) {
         String id = task.id().toString();
         TaskInterface own = TaskInterfaces.of(edit.tx, id);
         if (own != null && servers.stream().anyMatch(each -> each.vpcId().equals(own.vpcId()))) {
-            return;
+            return true;
         }
         TaskInterfaces.release(edit.tx, id);
         for (TaskInterface server : servers) {
@@ -98,8 +108,9 @@ final class BridgeInterfaceEdits {
                             false);
             if (TaskInterfaces.attach(edit.tx, id, server.subnetId(), request, tunnel, null)
                     != null) {
-                return;
+                return true;
             }
         }
+        return servers.isEmpty();
     }
 }
