@@ -12,6 +12,7 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.gantry.control.kernel.tls.CertificateAuthority;
+import io.gantry.control.kernel.tls.LocalHandshake;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.control.kernel.tls.TlsMode;
@@ -109,6 +110,7 @@ public final class TlsSwitch {
         if (authority == null || mode != tls.mode().next()) {
             throw OperatorRefused.conflict("This node is not ready for the TLS mode " + mode + '.');
         }
+        LocalHandshake.run(tls);
         files.write(mode);
         tls.update(authority, mode);
         log.atInfo().addKeyValue("mode", mode).log("TLS mode changed");

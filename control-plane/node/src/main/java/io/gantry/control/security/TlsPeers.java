@@ -30,6 +30,7 @@ final class TlsPeers implements OperatorCall {
 
     private static final Logger log = LoggerFactory.getLogger(TlsPeers.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private final ControlPlaneConfig config;
@@ -99,8 +100,9 @@ final class TlsPeers implements OperatorCall {
     }
 
     private byte[] post(Peer member, String call, Map<String, ?> message) throws IOException {
+        Duration timeout = call.equals(CHANGE) ? CHANGE_TIMEOUT : TIMEOUT;
         return PeerClient.await(
-                peers.post(member, call, message, TIMEOUT, BodyHandlers.ofByteArray()), TIMEOUT);
+                peers.post(member, call, message, timeout, BodyHandlers.ofByteArray()), timeout);
     }
 
     @Override

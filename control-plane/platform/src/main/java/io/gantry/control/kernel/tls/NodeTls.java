@@ -75,8 +75,10 @@ public final class NodeTls {
     /** Changes the mode and tells the listeners. */
     public void update(CertificateAuthority newAuthority, TlsMode newMode) {
         synchronized (this) {
+            if (!newAuthority.equals(authority)) {
+                current = null;
+            }
             authority = newAuthority;
-            current = null;
             mode = newMode;
         }
         listeners.forEach(Runnable::run);

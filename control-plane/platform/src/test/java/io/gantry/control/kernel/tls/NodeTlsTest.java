@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -157,5 +158,21 @@ class NodeTlsTest {
         files.write(authority);
         files.write(TlsMode.REQUIRE);
         return files;
+    }
+
+    @Test
+    void aNewModeKeepsTheCertificate() {
+        tls.update(authority, TlsMode.ACCEPT);
+        var first = tls.certificate();
+        tls.update(authority, TlsMode.PREFER);
+        assertThat(tls.certificate()).isSameAs(first);
+    }
+
+    @Test
+    void theLocalHandshakeRejectsACertificateThatIsNotValidYet() throws Exception {
+        tls.update(authority, TlsMode.OFF);
+        LocalHandshake.run(tls);
+        time.advance(Duration.ofDays(40));
+        assertThatThrownBy(() -> LocalHandshake.run(tls)).isInstanceOf(SSLException.class);
     }
 }
