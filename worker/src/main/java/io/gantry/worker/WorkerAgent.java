@@ -17,6 +17,7 @@ import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer;
 import io.gantry.worker.dataplane.BalancerHost;
+import io.gantry.worker.docker.DockerConnection;
 import io.gantry.worker.docker.DockerRuntime;
 import io.gantry.worker.docker.DockerSettings;
 import io.gantry.worker.docker.UsualEngine;
@@ -370,7 +371,7 @@ public final class WorkerAgent implements AutoCloseable {
                 switch (config.engine()) {
                     case DOCKER -> true;
                     case PROCESS -> false;
-                    case AUTO -> UsualEngine.isLikely() && DockerRuntime.available();
+                    case AUTO -> UsualEngine.isLikely() && DockerConnection.available();
                 };
         if (!engine && !config.forbidden().isEmpty()) {
             throw new IllegalStateException(

@@ -4,14 +4,19 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the engine. */
 public final class DockerConnection {
+    private static final Logger log = LoggerFactory.getLogger(DockerConnection.class);
+
     private DockerConnection() {}
 
     static DockerClient open() {
@@ -69,5 +74,32 @@ public final class DockerConnection {
                 .findFirst()
                 .map(socket -> builder.withDockerHost("unix://" + socket).build())
                 .orElse(configured);
+    }
+
+    /** Whether an engine answers at all. */
+    public static boolean available() {
+        DockerClient client = open();
+        try {
+            return answers(client);
+        } finally {
+            closeQuietly(client);
+        }
+    }
+
+    static boolean answers(DockerClient client) {
+        try {
+            client.pingCmd().exec();
+            return true;
+        } catch (RuntimeException noAnswer) {
+            return false;
+        }
+    }
+
+    static void closeQuietly(DockerClient client) {
+        try {
+            client.close();
+        } catch (IOException failure) {
+            log.atDebug().setCause(failure).log("connection to the engine not closed");
+        }
     }
 }

@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -43,12 +42,6 @@ import org.slf4j.LoggerFactory;
 /** Containers of a Docker or Podman engine. */
 public final class DockerRuntime implements ContainerRuntime {
     private static final Logger log = LoggerFactory.getLogger(DockerRuntime.class);
-
-    /** Besides json-file and none, which every engine has. */
-    private static final Set<String> LOG_DRIVERS = Set.of("syslog", "journald", "fluentd", "gelf");
-
-    /** What is gone may go slowly: those who start and stop containers come first. */
-    private static final int CLEANINGS_AT_A_TIME = 2;
 
     /** When hundreds of containers are adopted, waiting for each answer would take seconds. */
     private static final int INSPECTIONS_AT_A_TIME = 8;
@@ -65,7 +58,7 @@ public final class DockerRuntime implements ContainerRuntime {
     private final ContainerNeeds needs;
     private final TaskVolumes volumes;
     private final DockerTidying tidying;
-    private final Semaphore cleanings = new Semaphore(CLEANINGS_AT_A_TIME, true);
+    private final TaskCleanups cleanups = new TaskCleanups();
     private final DockerWatch watch;
     private final @Nullable PodmanHealthChecks healthChecks;
     private final DockerStats stats;
@@ -156,24 +149,11 @@ public final class DockerRuntime implements ContainerRuntime {
             client.pingCmd().exec();
             return new DockerRuntime(client, settings, injected, needs, events);
         } catch (RuntimeException noAnswer) {
-            closeQuietly(client);
+            DockerConnection.closeQuietly(client);
             throw new IllegalStateException(
                     "no container engine answers; is Docker or Podman running, and may this user"
                             + " use its socket? (DOCKER_HOST names another one)",
                     noAnswer);
-        }
-    }
-
-    /** Whether an engine answers at all. */
-    public static boolean available() {
-        DockerClient client = DockerConnection.open();
-        try {
-            client.pingCmd().exec();
-            return true;
-        } catch (RuntimeException noAnswer) {
-            return false;
-        } finally {
-            closeQuietly(client);
         }
     }
 
@@ -184,18 +164,7 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public List<String> capabilities() {
-        List<String> names =
-                new ArrayList<>(
-                        List.of(
-                                "com.amazonaws.ecs.capability.privileged-container",
-                                "com.amazonaws.ecs.capability.logging-driver.json-file",
-                                "com.amazonaws.ecs.capability.logging-driver.none",
-                                "ecs.capability.container-health-check",
-                                "ecs.capability.network.container-port-range",
-                                "ecs.capability.pid-ipc-namespace-sharing",
-                                "ecs.capability.private-registry-authentication.secretsmanager",
-                                "com.amazonaws.ecs.capability.ecr-auth",
-                                "ecs.capability.execution-role-ecr-pull"));
+        List<String> names = new ArrayList<>(DockerCapabilities.of(info));
         names.addAll(firelens.capabilities());
         if (storage.isEnforced()) {
             names.add(HostGuarantee.EPHEMERAL_STORAGE.capability());
@@ -203,22 +172,7 @@ public final class DockerRuntime implements ContainerRuntime {
         if (cgroups.work()) {
             names.add("ecs.capability.task-cpu-mem-limit");
         }
-        plugins("Log").stream()
-                .filter(LOG_DRIVERS::contains)
-                .forEach(name -> names.add("com.amazonaws.ecs.capability.logging-driver." + name));
-        plugins("Volume").forEach(name -> names.add("ecs.capability.docker-plugin." + name));
-        for (int minor = 17; minor <= 32; minor++) {
-            if (minor != 26 && minor != 27 && minor != 31) {
-                names.add("com.amazonaws.ecs.capability.docker-remote-api.1." + minor);
-            }
-        }
         return names;
-    }
-
-    private List<String> plugins(String kind) {
-        Map<String, List<String>> all = info.getPlugins();
-        List<String> names = all == null ? null : all.get(kind);
-        return names == null ? List.of() : names;
     }
 
     @Override
@@ -382,7 +336,7 @@ public final class DockerRuntime implements ContainerRuntime {
     @Override
     public void release(AgentAction.Release order) {
         volumes.release();
-        inBackground(
+        cleanups.submit(
                 order.task().arn(),
                 () -> {
                     storage.release(order.task().arn());
@@ -393,38 +347,12 @@ public final class DockerRuntime implements ContainerRuntime {
     @Override
     public void remove(AgentAction.RemoveTask order) {
         images.forget(order.task());
-        inBackground(
+        cleanups.submit(
                 order.task().arn(),
                 () -> {
                     storage.release(order.task().arn());
                     maker.removeAll(order.task(), order.runtimeIds());
                 });
-    }
-
-    private void inBackground(String taskArn, Cleaning cleaning) {
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        cleanings.acquire();
-                        try {
-                            cleaning.run();
-                        } finally {
-                            cleanings.release();
-                        }
-                    } catch (RuntimeException failure) {
-                        log.atWarn()
-                                .setCause(failure)
-                                .addKeyValue("task", taskArn)
-                                .log("not all of a stopped task could be removed");
-                    } catch (InterruptedException interrupted) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
-    }
-
-    /** Removes something, and may wait for it. */
-    private interface Cleaning {
-        void run() throws InterruptedException;
     }
 
     @Override
@@ -479,25 +407,12 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public boolean healthy() {
-        try {
-            client.pingCmd().exec();
-            return true;
-        } catch (RuntimeException noAnswer) {
-            return false;
-        }
+        return DockerConnection.answers(client);
     }
 
     @Override
     public ContainerStreams streams() {
         return streams;
-    }
-
-    private static void closeQuietly(DockerClient client) {
-        try {
-            client.close();
-        } catch (IOException failure) {
-            log.atDebug().setCause(failure).log("connection to the engine not closed");
-        }
     }
 
     @Override
@@ -509,6 +424,6 @@ public final class DockerRuntime implements ContainerRuntime {
         storage.close();
         firelens.close();
         watch.close();
-        closeQuietly(client);
+        DockerConnection.closeQuietly(client);
     }
 }

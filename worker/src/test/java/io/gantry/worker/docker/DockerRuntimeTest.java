@@ -55,7 +55,7 @@ final class DockerRuntimeTest {
 
     @BeforeAll
     static void buildImage(@TempDir Path context) throws IOException, InterruptedException {
-        assertThat(DockerRuntime.available())
+        assertThat(DockerConnection.available())
                 .as("these tests need a container engine: start dockerd, or set DOCKER_HOST")
                 .isTrue();
         Path busybox = Path.of("/bin/busybox");

@@ -61,7 +61,7 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void beforeEach(ExtensionContext context) throws IOException, InterruptedException {
-        assertThat(DockerRuntime.available())
+        assertThat(DockerConnection.available())
                 .as("these tests need a container engine: start dockerd, or set DOCKER_HOST")
                 .isTrue();
         agentId = "test-" + UUID.randomUUID();
