@@ -130,6 +130,11 @@ class ArchitectureTest {
                 onlyIn("org.apache.ratis..", "io.gantry.control.kernel.raft.."),
                 onlyIn("com.hazelcast..", "io.gantry.control.live.."),
                 onlyIn("io.prometheus..", "io.gantry.control.metrics.."),
+                noClasses()
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAPackage("io.vertx.core.json..")
+                        .because("its first use loads Jackson 2, which blocks an event loop"),
                 onlyIn(
                         "io.vertx..",
                         "io.gantry.control.http..",

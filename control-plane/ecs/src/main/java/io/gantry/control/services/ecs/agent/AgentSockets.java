@@ -18,7 +18,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
-import io.vertx.core.json.JsonObject;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -29,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.ecs.model.ServerException;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * What both kinds of agents' sockets have in common: who may open one, and what refusals look like.
@@ -119,14 +119,14 @@ public final class AgentSockets {
     }
 
     private static void refuse(HttpServerRequest request, UpgradeRefused refusal) {
-        var body = new JsonObject();
+        var body = JsonMapper.shared().createObjectNode();
         body.put("type", refusal.type());
-        body.put("message", new JsonObject().put("message", refusal.getMessage()));
+        body.putObject("message").put("message", refusal.getMessage());
         request.resume();
         request.response()
                 .setStatusCode(refusal.status())
                 .putHeader("content-type", "application/json")
-                .end(body.encode());
+                .end(body.toString());
     }
 
     private static <T> void upgrade(

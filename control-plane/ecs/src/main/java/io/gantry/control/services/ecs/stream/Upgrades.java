@@ -8,7 +8,6 @@ import io.gantry.control.http.HttpServer;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.json.JsonObject;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
@@ -17,6 +16,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.ecs.model.ServerException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Who may open a stream's socket, and what refusals look like. */
 final class Upgrades {
@@ -86,7 +86,7 @@ final class Upgrades {
     }
 
     private static void refuse(HttpServerRequest request, StreamRefused refusal) {
-        var body = new JsonObject();
+        var body = JsonMapper.shared().createObjectNode();
         body.put("__type", refusal.code());
         body.put("message", refusal.text());
         request.resume();
@@ -94,7 +94,7 @@ final class Upgrades {
             request.response()
                     .setStatusCode(refusal.status())
                     .putHeader("content-type", "application/json")
-                    .end(body.encode());
+                    .end(body.toString());
         }
     }
 }
