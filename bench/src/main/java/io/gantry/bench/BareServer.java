@@ -3,6 +3,7 @@ package io.gantry.bench;
 import io.gantry.common.time.Clock;
 import io.gantry.common.wire.SigV4;
 import io.gantry.control.http.HttpServer;
+import io.gantry.control.http.Requests;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -87,7 +88,7 @@ final class BareServer {
     }
 
     private void verify(HttpServerRequest request, Buffer sent) {
-        signatures.verify(HttpServer.received(request, sent.getBytes()));
+        signatures.verify(Requests.received(request, sent.getBytes()));
     }
 
     private void reply(HttpServerRequest request) {

@@ -61,7 +61,7 @@ final class StreamedBody extends InputStream {
         return ended
                 || (request.version() != HttpVersion.HTTP_2
                         && !request.headers().contains("transfer-encoding")
-                        && bytesRead >= HttpServer.declaredLength(request));
+                        && bytesRead >= Requests.declaredLength(request));
     }
 
     @Override

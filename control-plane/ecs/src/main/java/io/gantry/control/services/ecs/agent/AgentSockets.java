@@ -8,7 +8,7 @@ import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.auth.Callers;
-import io.gantry.control.http.HttpServer;
+import io.gantry.control.http.Requests;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -75,7 +75,7 @@ public final class AgentSockets {
         Runnable work =
                 () -> {
                     try {
-                        HttpRequest received = HttpServer.received(request);
+                        HttpRequest received = Requests.received(request);
                         Identity agent = authentication.authenticate(received);
                         authorizer.require(
                                 Caller.of(agent, received),

@@ -4,7 +4,7 @@ import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.WireException;
-import io.gantry.control.http.HttpServer;
+import io.gantry.control.http.Requests;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -46,7 +46,7 @@ final class Upgrades {
         Runnable work =
                 () -> {
                     try {
-                        HttpRequest received = HttpServer.received(request);
+                        HttpRequest received = Requests.received(request);
                         T prepared =
                                 preparation.apply(
                                         Caller.of(authentication.authenticate(received), received));

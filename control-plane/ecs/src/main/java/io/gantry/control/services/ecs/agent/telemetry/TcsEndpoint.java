@@ -13,6 +13,7 @@ import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.http.HttpServer;
+import io.gantry.control.http.Requests;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.services.ecs.agent.AgentSockets;
 import io.gantry.control.services.ecs.agent.telemetry.Telemetry.Reporter;
@@ -67,7 +68,7 @@ public final class TcsEndpoint implements HttpServer.Upgrade {
                         new Opened(
                                 reporter(upgrade, agent),
                                 agent.accessKey(),
-                                HttpServer.received(upgrade)),
+                                Requests.received(upgrade)),
                 this::opened,
                 left -> {});
     }

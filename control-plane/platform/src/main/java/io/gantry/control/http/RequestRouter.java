@@ -1,0 +1,247 @@
+package io.gantry.control.http;
+
+import static io.gantry.control.http.HttpServer.LARGEST_BODY_BYTES;
+import static io.gantry.control.http.HttpServer.MAX_HEADERS;
+
+import io.gantry.common.wire.Dispatcher;
+import io.gantry.common.wire.HttpReply;
+import io.gantry.common.wire.HttpRequest;
+import io.gantry.control.aws.TransferEndpoint;
+import io.gantry.control.http.HttpServer.Page;
+import io.gantry.control.http.HttpServer.Site;
+import io.gantry.control.http.HttpServer.Upgrade;
+import io.gantry.control.operator.OperatorApi;
+import io.gantry.control.operator.OperatorDownload;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes each request to its handler, within the limits on size and memory. */
+record RequestRouter(
+        Vertx vertx,
+        Dispatcher dispatcher,
+        Map<String, Page> pages,
+        Map<String, Upgrade> upgrades,
+        OperatorApi operators,
+        @Nullable Site site,
+        List<TransferEndpoint> transfers,
+        ExecutorService virtualThreads,
+        ConnectionLimiter connections,
+        RequestBudget requests) {
+    private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
+
+    void handle(HttpServerRequest request) {
+        if (!StreamLimiter.admit(request)) {
+            return;
+        }
+        HttpReply rejection = ApiPort.rejection(request);
+        if (rejection != null) {
+            reject(request, rejection);
+            return;
+        }
+        if (request.headers().entries().size() > MAX_HEADERS) {
+            reject(
+                    request,
+                    HttpErrors.reply(
+                            431,
+                            "RequestHeaderSectionTooLarge",
+                            "The request has more than " + MAX_HEADERS + " headers."));
+            return;
+        }
+        Upgrade upgrade = request.canUpgradeToWebSocket() ? upgrades.get(request.path()) : null;
+        if (upgrade != null && !connections.acceptsWebSocket()) {
+            reject(
+                    request,
+                    HttpErrors.reply(
+                            503,
+                            "ServiceUnavailable",
+                            "The node has too many WebSockets (max-websockets)."));
+            return;
+        }
+        if (upgrade != null) {
+            request.pause();
+            upgrade.open(request);
+            return;
+        }
+        Page page = HttpMethod.GET.equals(request.method()) ? pages.get(request.path()) : null;
+        HttpRequest head = Requests.received(request);
+        TransferEndpoint endpoint = transferEndpoint(head, page != null);
+        if (endpoint != null) {
+            execute(request, new Transfer(vertx.getOrCreateContext(), request, head, endpoint));
+        } else if (page != null) {
+            answerWithinBudget(request, head, page);
+        } else if (Requests.declaredLength(request) > LARGEST_BODY_BYTES) {
+            refuseBody(request);
+        } else {
+            Responses.requestBody(request);
+            collect(request, head);
+        }
+    }
+
+    private @Nullable TransferEndpoint transferEndpoint(HttpRequest head, boolean isPage) {
+        // A bucket may have the name of one of the node's own paths; only a signed request means
+        // it.
+        boolean ownPath =
+                isPage || OperatorApi.serves(head.path()) || (site != null && site.serves(head));
+        if (ownPath && !isSigned(head)) {
+            return null;
+        }
+        for (TransferEndpoint endpoint : transfers) {
+            if (endpoint.serves(head)) {
+                return endpoint;
+            }
+        }
+        return null;
+    }
+
+    private static boolean isSigned(HttpRequest head) {
+        String authorization = head.header("authorization");
+        String query = head.query();
+        return (authorization != null && authorization.startsWith("AWS4-"))
+                || (query != null && query.contains("X-Amz-Signature="));
+    }
+
+    private void execute(HttpServerRequest request, Runnable handler) {
+        try {
+            virtualThreads.execute(handler);
+        } catch (RejectedExecutionException closing) {
+            request.response().setStatusCode(503).end();
+        }
+    }
+
+    private void collect(HttpServerRequest request, HttpRequest head) {
+        // A connection keeps its last request, so the handlers must not keep the body.
+        var parts = new AtomicReference<>(Buffer.buffer());
+        request.handler(
+                part -> {
+                    Buffer body = parts.get();
+                    if (body.length() + part.length() <= LARGEST_BODY_BYTES) {
+                        body.appendBuffer(part);
+                    } else if (!request.response().ended()) {
+                        refuseBody(request);
+                    }
+                });
+        request.endHandler(
+                end -> {
+                    Buffer body = parts.getAndSet(Buffer.buffer());
+                    if (!request.response().ended()) {
+                        HttpRequest whole = head.withBody(body.getBytes());
+                        if (site != null && site.serves(whole)) {
+                            answerSite(request, whole, site);
+                            return;
+                        }
+                        if (operators.isDownload(whole)) {
+                            send(request, () -> operators.open(whole));
+                            return;
+                        }
+                        answerWithinBudget(
+                                request,
+                                whole,
+                                () ->
+                                        OperatorApi.serves(whole.path())
+                                                ? operators.reply(whole)
+                                                : dispatcher.dispatch(whole));
+                    }
+                });
+    }
+
+    private void answerWithinBudget(HttpServerRequest request, HttpRequest whole, Page page) {
+        if (requests.reserve(whole)) {
+            answer(request, () -> requests.handle(whole, page::reply));
+        } else {
+            Responses.write(request, RequestBudget.EXHAUSTED);
+        }
+    }
+
+    /** A stream outlives the request's share of the budget. */
+    private void answerSite(HttpServerRequest request, HttpRequest whole, Site site) {
+        if (!requests.reserve(whole)) {
+            Responses.write(request, RequestBudget.EXHAUSTED);
+            return;
+        }
+        send(
+                request,
+                () -> {
+                    var content = new AtomicReference<OperatorDownload.@Nullable Content>();
+                    HttpReply reply =
+                            requests.handle(
+                                    whole,
+                                    () ->
+                                            reply(
+                                                    () -> {
+                                                        OperatorApi.Download answer =
+                                                                site.answer(whole);
+                                                        content.set(answer.content());
+                                                        return answer.reply();
+                                                    }));
+                    return new OperatorApi.Download(reply, content.get());
+                });
+    }
+
+    private void refuseBody(HttpServerRequest request) {
+        reject(
+                request,
+                HttpErrors.reply(
+                        413,
+                        "RequestEntityTooLargeException",
+                        "The request is larger than " + LARGEST_BODY_BYTES + " bytes."));
+    }
+
+    private void reject(HttpServerRequest request, HttpReply reply) {
+        RequestDrain.start(vertx, request);
+        Responses.write(request, reply);
+    }
+
+    private void answer(HttpServerRequest request, Page page) {
+        var context = vertx.getOrCreateContext();
+        execute(
+                request,
+                () -> {
+                    HttpReply reply = reply(page);
+                    context.runOnContext(go -> Responses.answer(request, reply));
+                });
+    }
+
+    private void send(HttpServerRequest request, Supplier<OperatorApi.Download> opening) {
+        var context = vertx.getOrCreateContext();
+        execute(
+                request,
+                () -> {
+                    OperatorApi.Download download = opening.get();
+                    var content = download.content();
+                    if (content == null) {
+                        context.runOnContext(go -> Responses.answer(request, download.reply()));
+                    } else {
+                        context.runOnContext(
+                                go ->
+                                        download.reply()
+                                                .headers()
+                                                .forEach(request.response()::putHeader));
+                        new StreamedReply(context, request)
+                                .send(download.reply().contentType(), content);
+                    }
+                });
+    }
+
+    /** Whoever asks gets an answer, whatever becomes of the page. */
+    private static HttpReply reply(Page page) {
+        try {
+            return page.reply();
+        } catch (RuntimeException | AssertionError failure) {
+            log.atError().setCause(failure).log("a page failed");
+            byte[] text = "internal error\n".getBytes(StandardCharsets.UTF_8);
+            return new HttpReply(500, "text/plain", Map.of(), text);
+        }
+    }
+}
