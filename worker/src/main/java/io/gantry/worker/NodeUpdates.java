@@ -1,6 +1,6 @@
 package io.gantry.worker;
 
-import io.gantry.worker.docker.RegistryTrust;
+import io.gantry.worker.docker.image.RegistryTrust;
 import io.gantry.worker.session.KnownNodes;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -79,5 +79,6 @@ final class ArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.gantry.worker.(*)..").should().beFreeOfCycles().check(CLASSES);
+        slices().matching("io.gantry.worker.docker.(*)").should().beFreeOfCycles().check(CLASSES);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.model.HostPort;
 import io.gantry.common.model.Resources;
-import io.gantry.worker.docker.PullBehavior;
+import io.gantry.worker.docker.image.PullBehavior;
 import io.gantry.worker.endpoints.EndpointSettings;
 import java.io.IOException;
 import java.net.URI;

@@ -5,7 +5,7 @@ import io.gantry.launcher.local.HostFiles;
 import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.local.Tool;
 import io.gantry.launcher.text.Progress;
-import io.gantry.worker.docker.RegistryTrust;
+import io.gantry.worker.docker.image.RegistryTrust;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import io.gantry.launcher.text.Failure;
-import io.gantry.worker.docker.DockerConnection;
+import io.gantry.worker.docker.connection.DockerConnection;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

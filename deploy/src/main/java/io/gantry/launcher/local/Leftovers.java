@@ -7,7 +7,7 @@ import io.gantry.launcher.text.Patience;
 import io.gantry.worker.WorkerConfig;
 import io.gantry.worker.dataplane.DataPlaneProcess;
 import io.gantry.worker.docker.AccountNetworks;
-import io.gantry.worker.docker.UsualEngine;
+import io.gantry.worker.docker.connection.UsualEngine;
 import io.gantry.worker.efs.EfsMounts;
 import io.gantry.worker.fence.FileFence;
 import io.gantry.worker.network.DataPlane;

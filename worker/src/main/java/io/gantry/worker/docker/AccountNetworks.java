@@ -6,6 +6,8 @@ import com.github.dockerjava.api.model.Network;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.model.Arn;
 import io.gantry.worker.core.FoundContainer;
+import io.gantry.worker.docker.connection.DockerConnection;
+import io.gantry.worker.docker.connection.EngineKind;
 import io.gantry.worker.network.BridgeFilter;
 import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;

@@ -8,6 +8,8 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Ports;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.worker.docker.connection.DockerErrors;
+import io.gantry.worker.docker.connection.EngineKind;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.TaskNetworks;
 import java.io.IOException;

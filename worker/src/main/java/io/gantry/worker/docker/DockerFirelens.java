@@ -13,6 +13,7 @@ import io.gantry.common.acs.FirelensTask;
 import io.gantry.common.model.FirelensOptions;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer;
+import io.gantry.worker.docker.connection.DockerConnection;
 import io.gantry.worker.firelens.Forwarders;
 import io.gantry.worker.firelens.RouterConfig;
 import io.gantry.worker.firelens.RouterDirectory;

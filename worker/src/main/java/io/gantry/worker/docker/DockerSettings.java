@@ -1,5 +1,7 @@
 package io.gantry.worker.docker;
 
+import io.gantry.worker.docker.image.ImageSettings;
+import io.gantry.worker.docker.image.PullBehavior;
 import io.gantry.worker.efs.SharedDirectory;
 import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.worker.runtime.TaskVolumes;

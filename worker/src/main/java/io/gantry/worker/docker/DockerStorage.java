@@ -7,6 +7,7 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Info;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.core.AgentEvent;
+import io.gantry.worker.docker.connection.DockerConnection;
 import io.gantry.worker.linux.DiskSpace;
 import io.gantry.worker.storage.StorageMonitor;
 import java.io.IOException;

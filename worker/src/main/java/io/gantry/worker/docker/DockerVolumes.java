@@ -6,6 +6,8 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
+import io.gantry.worker.docker.connection.DockerErrors;
+import io.gantry.worker.docker.connection.EngineException;
 import io.gantry.worker.runtime.ContainerNames;
 import java.util.Map;
 import java.util.TreeMap;

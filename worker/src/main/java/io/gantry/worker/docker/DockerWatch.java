@@ -9,6 +9,7 @@ import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer.Exit;
+import io.gantry.worker.docker.image.PullErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;

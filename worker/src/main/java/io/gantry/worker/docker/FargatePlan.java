@@ -5,6 +5,8 @@ import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.api.model.LogConfig;
 import com.github.dockerjava.api.model.Ulimit;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.worker.docker.cgroup.TaskLimits;
+import io.gantry.worker.docker.connection.EngineKind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.gantry.worker.docker;
 
 import com.github.dockerjava.api.model.InternetProtocol;
+import io.gantry.worker.docker.connection.EngineException;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.ServerSocket;

@@ -12,6 +12,7 @@ import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
 import io.gantry.common.model.FileSystemMount;
+import io.gantry.worker.docker.connection.EngineException;
 import io.gantry.worker.efs.PosixUserMounts;
 import io.gantry.worker.runtime.ContainerNames;
 import java.nio.file.Path;

@@ -12,6 +12,7 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.LogConfig;
 import com.github.dockerjava.api.model.Ulimit;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.worker.docker.connection.DockerErrors;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.TaskNetworks;
 import io.gantry.worker.runtime.TaskNetworks.Addresses;

@@ -5,6 +5,8 @@ import com.github.dockerjava.api.command.HealthState;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.HealthCheck;
+import io.gantry.worker.docker.connection.DockerConnection;
+import io.gantry.worker.docker.connection.EngineSocket;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -1,6 +1,8 @@
 package io.gantry.worker.docker;
 
 import io.gantry.common.acs.AcsJson;
+import io.gantry.worker.docker.connection.DockerConnection;
+import io.gantry.worker.docker.connection.EngineSocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;

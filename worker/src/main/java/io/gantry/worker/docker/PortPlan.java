@@ -7,6 +7,7 @@ import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsContainer.PortMapping;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.worker.core.PortRange;
+import io.gantry.worker.docker.connection.EngineException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

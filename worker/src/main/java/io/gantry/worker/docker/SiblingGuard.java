@@ -9,6 +9,7 @@ import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.LogConfig;
 import com.github.dockerjava.api.model.VolumesFrom;
+import io.gantry.worker.docker.connection.DockerErrors;
 import io.gantry.worker.fence.Guard;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import io.gantry.common.doctor.HostCheck;
 import io.gantry.common.doctor.LocalAddresses;
 import io.gantry.common.doctor.Probe;
 import io.gantry.worker.docker.EngineChecks;
-import io.gantry.worker.docker.UsualEngine;
+import io.gantry.worker.docker.connection.UsualEngine;
 import io.gantry.worker.linux.Syscalls;
 import io.gantry.worker.network.NetworkSettings;
 import io.gantry.worker.network.WireGuardIdentity;

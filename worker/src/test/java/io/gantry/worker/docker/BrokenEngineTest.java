@@ -10,6 +10,8 @@ import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer.Exit;
+import io.gantry.worker.docker.connection.FakeEngine;
+import io.gantry.worker.docker.image.PullBehavior;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.ContainerNeeds;
 import io.gantry.worker.runtime.InjectedEnvironment;

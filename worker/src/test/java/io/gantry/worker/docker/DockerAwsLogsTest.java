@@ -3,6 +3,7 @@ package io.gantry.worker.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.worker.core.AgentEvent;
+import io.gantry.worker.docker.image.PullBehavior;
 import io.gantry.worker.logs.AwsLogsRuntimeTest;
 import io.gantry.worker.runtime.ContainerRuntime;
 import io.gantry.worker.runtime.InjectedEnvironment;

@@ -3,6 +3,7 @@ package io.gantry.worker.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.acs.AcsContainer;
+import io.gantry.worker.docker.output.TornLocalLogs;
 import io.gantry.worker.runtime.ContainerStreams.LogsAsk;
 import io.gantry.worker.runtime.FakeEnd;
 import io.gantry.worker.runtime.OtherEnd.Output;

@@ -21,6 +21,9 @@ import io.gantry.worker.core.FoundContainer;
 import io.gantry.worker.core.FoundContainer.Exit;
 import io.gantry.worker.core.PortBinding;
 import io.gantry.worker.core.RuntimeFacts;
+import io.gantry.worker.docker.cgroup.TaskCgroups;
+import io.gantry.worker.docker.connection.DockerConnection;
+import io.gantry.worker.docker.image.PullBehavior;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.InjectedEnvironment;
 import java.io.IOException;
@@ -45,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Against the engine of this machine; without one these tests fail and say so. */
 @Tag("docker")
-final class DockerRuntimeTest {
+public final class DockerRuntimeTest {
     private static final String IMAGE = "gantry-test/busybox:1";
 
     private final String agentId = "test-" + UUID.randomUUID();
@@ -54,7 +57,7 @@ final class DockerRuntimeTest {
     private @Nullable DockerRuntime runtime;
 
     @BeforeAll
-    static void buildImage(@TempDir Path context) throws IOException, InterruptedException {
+    public static void buildImage(@TempDir Path context) throws IOException, InterruptedException {
         assertThat(DockerConnection.available())
                 .as("these tests need a container engine: start dockerd, or set DOCKER_HOST")
                 .isTrue();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.doctor.Finding;
 import io.gantry.common.doctor.Finding.Severity;
+import io.gantry.worker.docker.connection.FakeEngine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -11,6 +11,7 @@ import io.gantry.common.acs.AcsVolume;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.FoundContainer.Exit;
+import io.gantry.worker.docker.connection.EngineKind;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

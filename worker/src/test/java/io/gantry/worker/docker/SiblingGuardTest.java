@@ -8,6 +8,7 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
+import io.gantry.worker.docker.connection.DockerConnection;
 import io.gantry.worker.fence.BootTime;
 import io.gantry.worker.fence.Fence;
 import io.gantry.worker.fence.FileFence;

@@ -1,0 +1,50 @@
+package io.gantry.worker.docker.connection;
+
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Where engines listen that nobody has configured. It knows nothing of the engine's client, as
+ * loading that takes half a worker's start.
+ */
+public final class UsualEngine {
+    static final Path DOCKER = Path.of("/var/run/docker.sock");
+
+    private UsualEngine() {}
+
+    /** Whether there is reason to ask for an engine: somebody listens, or settings name one. */
+    public static boolean isLikely() {
+        Path home = Path.of(System.getProperty("user.home"));
+        if (Stream.of("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG")
+                        .anyMatch(System.getenv()::containsKey)
+                || Files.exists(home.resolve(".docker/config.json"))
+                || Files.exists(home.resolve(".docker-java.properties"))) {
+            return true;
+        }
+        return sockets(System.getenv()).stream().anyMatch(UsualEngine::listens);
+    }
+
+    /** Docker's before Podman's; rootless Docker has its socket in the user's runtime directory. */
+    static List<Path> sockets(Map<String, String> environment) {
+        Path user = Path.of(environment.getOrDefault("XDG_RUNTIME_DIR", "/run"));
+        return List.of(
+                DOCKER,
+                user.resolve("docker.sock"),
+                user.resolve("podman/podman.sock"),
+                Path.of("/run/podman/podman.sock"));
+    }
+
+    private static boolean listens(Path socket) {
+        try (var _ = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            return true;
+        } catch (IOException nobody) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,363 @@
+package io.gantry.worker.docker.image;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.command.PullImageCmd;
+import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.AuthConfig;
+import io.gantry.common.model.EcrImage;
+import io.gantry.worker.docker.connection.EngineKind;
+import io.gantry.worker.runtime.NamedFailureException;
+import io.gantry.worker.runtime.RegistryLogin;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings images to this machine. An image that several containers want at the same time is pulled
+ * once, and all of them get what came of it.
+ */
+public final class DockerImages {
+    private static final Logger log = LoggerFactory.getLogger(DockerImages.class);
+    private static final double BACKOFF = 1.5;
+    private static final double JITTER = 0.2;
+
+    private final DockerClient client;
+    private final PullBehavior behavior;
+    private final ImageSettings settings;
+    private final ImageMemory memory;
+    private final Semaphore slots;
+    private final StoredLogins storedLogins = new StoredLogins(System.getenv());
+    private @Nullable EngineKind kind;
+    private final Map<Flight, CompletableFuture<@Nullable String>> underWay =
+            new ConcurrentHashMap<>();
+
+    public DockerImages(
+            DockerClient client,
+            PullBehavior behavior,
+            ImageSettings settings,
+            ImageMemory memory) {
+        this.client = client;
+        this.behavior = behavior;
+        this.settings = settings;
+        this.memory = memory;
+        slots = new Semaphore(settings.parallel(), true);
+    }
+
+    /** Asks for the login once it is needed. */
+    @FunctionalInterface
+    interface LoginSource {
+        @Nullable RegistryLogin login() throws IOException, InterruptedException;
+    }
+
+    /** Who sees what depends on who asks, so another user's pull does not count. */
+    private record Flight(
+            String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy) {}
+
+    /**
+     * The engine's copy of an image.
+     *
+     * @param digest null unless it is known to be from the registry that its name says
+     * @param local it is known not to be from there
+     * @param preferred the pull behaviour says to use it without a pull
+     */
+    record Copy(
+            String id,
+            @Nullable String digest,
+            boolean local,
+            boolean preferred,
+            boolean needsLogin) {}
+
+    /** The copy that a task may use; null if there is none. */
+    @Nullable Copy copyOf(String image, ImageAccess access) {
+        InspectImageResponse here = inspect(image);
+        ImageAccess.Use use = useOf(image, here, access);
+        if (here == null || behavior == PullBehavior.ALWAYS || use == ImageAccess.Use.DENIED) {
+            return null;
+        }
+        boolean local =
+                ImageName.of(image).digestAmong(here.getRepoDigests()) == null
+                        && !memory.wasPulled(id(here), image);
+        return new Copy(
+                id(here),
+                cachedDigest(image, here),
+                local,
+                isGoodEnough(image),
+                use == ImageAccess.Use.WITH_LOGIN);
+    }
+
+    void markUsed(Copy copy) {
+        memory.used(copy.id(), System.currentTimeMillis());
+    }
+
+    /**
+     * Pulls what the name means now, and returns its digest.
+     *
+     * @param hasCopy whether to give up on an unreachable registry after one attempt
+     */
+    @Nullable String resolve(
+            String image, @Nullable RegistryLogin login, ImageAccess access, boolean hasCopy)
+            throws InterruptedException {
+        boolean joins =
+                underWay.keySet().stream()
+                        .anyMatch(
+                                flight ->
+                                        flight.image().equals(image)
+                                                && (login == null || login.equals(flight.login())));
+        if (joins && ImageName.of(image).digest() == null) {
+            // The pull that this joins may have read the tag before it moved.
+            var _ = pullWithLogins(image, login, access, hasCopy);
+        }
+        return pullWithLogins(image, login, access, hasCopy);
+    }
+
+    /** Makes sure of the image; returns its digest in its registry, if it came from one. */
+    @Nullable String provide(String image, LoginSource source, ImageAccess access)
+            throws IOException, InterruptedException {
+        InspectImageResponse here = inspect(image);
+        ImageAccess.Use use = useOf(image, here, access);
+        if (here != null && use != ImageAccess.Use.DENIED && isGoodEnough(image)) {
+            if (use == ImageAccess.Use.WITH_LOGIN) {
+                // Fails if the task may not read it.
+                var _ = source.login();
+            }
+            memory.used(id(here), System.currentTimeMillis());
+            return cachedDigest(image, here);
+        }
+        RegistryLogin asked = source.login();
+        try {
+            return pullWithLogins(
+                    image,
+                    asked,
+                    access,
+                    behavior != PullBehavior.ALWAYS && use != ImageAccess.Use.DENIED);
+        } catch (NamedFailureException failure) {
+            if (here == null
+                    || behavior == PullBehavior.ALWAYS
+                    || use == ImageAccess.Use.DENIED
+                    || (use == ImageAccess.Use.WITH_LOGIN && PullErrors.isDenied(failure))) {
+                throw failure;
+            }
+            log.atWarn()
+                    .addKeyValue("image", image)
+                    .addKeyValue("error", failure.getMessage())
+                    .log("pull failed, using the image that is here");
+            memory.used(id(here), System.currentTimeMillis());
+            return cachedDigest(image, here);
+        }
+    }
+
+    private ImageAccess.Use useOf(
+            String image, @Nullable InspectImageResponse here, ImageAccess access) {
+        if (here == null) {
+            return ImageAccess.Use.DENIED;
+        }
+        List<String> names =
+                Stream.concat(
+                                Stream.ofNullable(here.getRepoTags()),
+                                Stream.ofNullable(here.getRepoDigests()))
+                        .flatMap(List::stream)
+                        .toList();
+        return access.useOf(image, names, memory.grantsOf(id(here)));
+    }
+
+    /** Tries the task's login, then that of the engine. */
+    private @Nullable String pullWithLogins(
+            String image, @Nullable RegistryLogin ofTask, ImageAccess access, boolean hasCopy)
+            throws InterruptedException {
+        if (ofTask == null) {
+            return pullWithOthers(new Flight(image, engineLogin(image), access, hasCopy));
+        }
+        try {
+            return pullWithOthers(new Flight(image, ofTask, access, hasCopy));
+        } catch (NamedFailureException failure) {
+            RegistryLogin ofEngine = PullErrors.isDenied(failure) ? engineLogin(image) : null;
+            if (ofEngine == null) {
+                throw failure;
+            }
+            return pullWithOthers(new Flight(image, ofEngine, access, hasCopy));
+        }
+    }
+
+    private @Nullable RegistryLogin engineLogin(String image) throws InterruptedException {
+        ImageName name = ImageName.of(image);
+        RegistryLogin configured = settings.auth().of(name);
+        RegistryLogin login = configured == null ? storedLogins.of(name) : configured;
+        // It has the rights of the user who logged in on this machine, under any address of the
+        // nodes.
+        return login != null && EcrImage.isGantryPassword(login.password()) ? null : login;
+    }
+
+    /**
+     * The containerd image store and Podman give local builds a repository digest too, which no
+     * registry has. There it counts only if this worker has pulled the image.
+     */
+    private @Nullable String cachedDigest(String image, InspectImageResponse here) {
+        ImageName name = ImageName.of(image);
+        String digest = name.digestAmong(here.getRepoDigests());
+        return digest == null
+                        || name.digest() != null
+                        || memory.wasPulled(id(here), image)
+                        || kind() == EngineKind.DOCKER
+                ? digest
+                : null;
+    }
+
+    private synchronized EngineKind kind() {
+        if (kind == null) {
+            kind = EngineKind.of(client);
+        }
+        return kind;
+    }
+
+    private static String id(InspectImageResponse image) {
+        return String.valueOf(image.getId());
+    }
+
+    private boolean isGoodEnough(String image) {
+        return switch (behavior) {
+            case DEFAULT, ALWAYS -> false;
+            case ONCE -> memory.knows(image);
+            case PREFER_CACHED -> true;
+        };
+    }
+
+    /** Names of the images that are being pulled now. */
+    public List<String> underWay() {
+        return underWay.keySet().stream().map(Flight::image).toList();
+    }
+
+    private @Nullable InspectImageResponse inspect(String image) {
+        try {
+            return client.inspectImageCmd(image).exec();
+        } catch (NotFoundException notHere) {
+            return null;
+        }
+    }
+
+    private @Nullable String pullWithOthers(Flight flight) throws InterruptedException {
+        CompletableFuture<@Nullable String> result =
+                underWay.computeIfAbsent(
+                        flight,
+                        _ -> {
+                            CompletableFuture<@Nullable String> begun = new CompletableFuture<>();
+                            Thread.ofVirtual().name("pull").start(() -> land(flight, begun));
+                            return begun;
+                        });
+        try {
+            return result.get();
+        } catch (ExecutionException failure) {
+            Throwable cause = failure.getCause();
+            throw cause instanceof NamedFailureException named
+                    ? named
+                    : new NamedFailureException(
+                            "CannotPullContainerError", String.valueOf(cause), failure);
+        }
+    }
+
+    private void land(Flight flight, CompletableFuture<@Nullable String> result) {
+        try {
+            String digest = pullPatiently(flight);
+            underWay.remove(flight);
+            result.complete(digest);
+        } catch (NamedFailureException failure) {
+            underWay.remove(flight);
+            result.completeExceptionally(failure);
+        } catch (IOException | RuntimeException failure) {
+            underWay.remove(flight);
+            result.completeExceptionally(
+                    new NamedFailureException(
+                            "CannotPullContainerError", PullErrors.words(failure), failure));
+        } catch (InterruptedException interrupted) {
+            underWay.remove(flight);
+            result.completeExceptionally(interrupted);
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private @Nullable String pullPatiently(Flight flight) throws IOException, InterruptedException {
+        slots.acquire();
+        try {
+            double pause = settings.firstPause().toMillis();
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return pull(flight);
+                } catch (IOException | RuntimeException failure) {
+                    if (attempt >= settings.attempts()
+                            || !PullErrors.mayPass(failure)
+                            || (PullErrors.isUnreachable(failure) && flight.hasCopy())) {
+                        throw failure;
+                    }
+                    log.atWarn()
+                            .addKeyValue("image", flight.image())
+                            .addKeyValue("attempt", attempt)
+                            .addKeyValue("error", PullErrors.words(failure))
+                            .log("pull failed, trying again");
+                }
+                double jitter = 1 + JITTER * ThreadLocalRandom.current().nextDouble();
+                TimeUnit.MILLISECONDS.sleep((long) (pause * jitter));
+                pause *= BACKOFF;
+            }
+        } finally {
+            slots.release();
+        }
+    }
+
+    private @Nullable String pull(Flight flight) throws IOException, InterruptedException {
+        ImageName name = ImageName.of(flight.image());
+        InspectImageResponse before = inspect(flight.image());
+        log.atInfo().addKeyValue("image", flight.image()).log("pull begins");
+        PullImageCmd command = client.pullImageCmd(name.from()).withTag(name.tagOrDigest());
+        RegistryLogin login = flight.login();
+        if (login != null) {
+            String server = login.server();
+            AuthConfig auth =
+                    new AuthConfig().withRegistryAddress(server == null ? name.registry() : server);
+            command.withAuthConfig(
+                    login.username().equals(EngineAuth.TOKEN_USER)
+                            ? auth.withIdentityToken(login.password())
+                            : auth.withUsername(login.username()).withPassword(login.password()));
+        }
+        try (PullProgress progress = new PullProgress(flight.image())) {
+            command.exec(progress);
+            progress.await(settings.inactivity(), settings.limit());
+            return remember(flight, before, progress);
+        }
+    }
+
+    private @Nullable String remember(
+            Flight flight, @Nullable InspectImageResponse before, PullProgress progress)
+            throws IOException {
+        String image = flight.image();
+        InspectImageResponse now = inspect(image);
+        if (now == null) {
+            throw new IOException("the image was pulled, but the engine does not have it");
+        }
+        memory.granted(
+                new ImageMemory.Grant(
+                        id(now), ImageName.of(image).from(), flight.access().reader()));
+        boolean isNew = before == null || !id(now).equals(id(before));
+        memory.pulled(id(now), image, isNew, System.currentTimeMillis());
+        Long size = now.getSize();
+        log.atInfo()
+                .addKeyValue("image", image)
+                .addKeyValue("new", isNew)
+                .addKeyValue("megabytes", PullProgress.megabytes(size == null ? 0 : size))
+                .addKeyValue(
+                        "downloaded_megabytes", PullProgress.megabytes(progress.downloadedBytes()))
+                .addKeyValue("millis", progress.taken().toMillis())
+                .log("pulled");
+        String told = progress.digest();
+        return told == null ? ImageName.of(image).digestAmong(now.getRepoDigests()) : told;
+    }
+}
