@@ -11,8 +11,8 @@ import com.nimbusds.jose.crypto.ECDHEncrypter;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import io.gantry.control.kernel.raft.transport.LocalHandshake;
 import io.gantry.control.kernel.tls.CertificateAuthority;
-import io.gantry.control.kernel.tls.LocalHandshake;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.kernel.tls.TlsFiles;
 import io.gantry.control.kernel.tls.TlsMode;
@@ -102,7 +102,15 @@ public final class TlsSwitch {
     }
 
     /** Changes to the next mode; does nothing if the node has reached it already. */
-    public synchronized void advance(TlsMode mode) throws IOException {
+    public void advance(TlsMode mode) throws IOException {
+        if (tls.mode() == TlsMode.OFF && tls.authority() != null) {
+            // Outside the lock, which reports need.
+            LocalHandshake.run(tls);
+        }
+        changeMode(mode);
+    }
+
+    private synchronized void changeMode(TlsMode mode) throws IOException {
         if (mode.compareTo(tls.mode()) <= 0) {
             return;
         }
@@ -110,7 +118,7 @@ public final class TlsSwitch {
         if (authority == null || mode != tls.mode().next()) {
             throw OperatorRefused.conflict("This node is not ready for the TLS mode " + mode + '.');
         }
-        LocalHandshake.run(tls);
+
         files.write(mode);
         tls.update(authority, mode);
         log.atInfo().addKeyValue("mode", mode).log("TLS mode changed");

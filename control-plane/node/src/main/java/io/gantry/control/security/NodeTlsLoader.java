@@ -2,8 +2,10 @@ package io.gantry.control.security;
 
 import io.gantry.common.time.Clock;
 import io.gantry.control.config.ControlPlaneConfig;
+import io.gantry.control.kernel.raft.transport.LocalHandshake;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.kernel.tls.TlsFiles;
+import io.gantry.control.kernel.tls.TlsMode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -19,7 +21,12 @@ public final class NodeTlsLoader {
         List<String> hosts =
                 new ArrayList<>(hosts(config.self().host(), config.publicUrl(), config.nodeUrl()));
         hosts.addAll(config.tls().names());
-        return new NodeTls(config.node(), hosts, clock).load(TlsFiles.in(config.dataDirectory()));
+        NodeTls tls =
+                new NodeTls(config.node(), hosts, clock).load(TlsFiles.in(config.dataDirectory()));
+        if (tls.mode() == TlsMode.ACCEPT) {
+            LocalHandshake.run(tls);
+        }
+        return tls;
     }
 
     /** The peer address, the hosts of the URLs and the loopback names. */

@@ -92,7 +92,7 @@ public final class TlsCalls {
                             .filter(member -> member.id().equals(node))
                             .forEach(peers::distributeFrom);
             case TlsStep.Advance(TlsMode mode) -> {
-                members.forEach(member -> peers.advance(member, mode));
+                peers.advance(members, mode);
                 reached = mode;
             }
             case TlsStep.Blocked(String reason) -> throw OperatorRefused.conflict(reason);

@@ -16,6 +16,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +32,10 @@ final class TlsPeers implements OperatorCall {
 
     private static final Logger log = LoggerFactory.getLogger(TlsPeers.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
+
+    /** Below the limit of the command line, so that it gets the error. */
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(12);
+
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private final ControlPlaneConfig config;
@@ -77,8 +82,24 @@ final class TlsPeers implements OperatorCall {
         change(member, Map.of("distribute", true));
     }
 
-    void advance(Peer member, TlsMode mode) {
-        change(member, Map.of("mode", mode));
+    /** Changes all members in parallel, and waits for each. */
+    void advance(List<Peer> members, TlsMode mode) {
+        try {
+            CompletableFuture.allOf(
+                            members.stream()
+                                    .map(
+                                            member ->
+                                                    CompletableFuture.runAsync(
+                                                            () ->
+                                                                    change(
+                                                                            member,
+                                                                            Map.of("mode", mode)),
+                                                            Thread::startVirtualThread))
+                                    .toArray(CompletableFuture<?>[]::new))
+                    .join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof OperatorRefused rejected ? rejected : failed;
+        }
     }
 
     private void change(Peer member, Map<String, ?> message) {

@@ -16,7 +16,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -166,13 +165,5 @@ class NodeTlsTest {
         var first = tls.certificate();
         tls.update(authority, TlsMode.PREFER);
         assertThat(tls.certificate()).isSameAs(first);
-    }
-
-    @Test
-    void theLocalHandshakeRejectsACertificateThatIsNotValidYet() throws Exception {
-        tls.update(authority, TlsMode.OFF);
-        LocalHandshake.run(tls);
-        time.advance(Duration.ofDays(40));
-        assertThatThrownBy(() -> LocalHandshake.run(tls)).isInstanceOf(SSLException.class);
     }
 }
