@@ -72,7 +72,9 @@ final class YamlReader {
             if (String.valueOf(malformed.getProblem()).contains("'-'") && dash.find()) {
                 return read(dash.replaceAll("$1'-'"), maxBytes);
             }
-            throw malformed(String.valueOf(malformed.getProblem()), malformed.getProblemMark());
+            String hint =
+                    text.contains(":\u00A0") ? "; a no-break space (U+00A0) follows a colon" : "";
+            throw malformed(malformed.getProblem() + hint, malformed.getProblemMark());
         } catch (ReaderException malformed) {
             throw Documents.malformed(
                     "YAML",

@@ -338,4 +338,10 @@ class TemplateTest {
     private static String lines(int count, IntFunction<String> line) {
         return IntStream.range(0, count).mapToObj(line).collect(Collectors.joining("\n"));
     }
+
+    @Test
+    void aNoBreakSpaceAfterAKeyIsNamed() {
+        assertThatThrownBy(() -> Template.parse("Description:\u00A0web\nResources: {}\n"))
+                .hasMessageContaining("no-break space");
+    }
 }
