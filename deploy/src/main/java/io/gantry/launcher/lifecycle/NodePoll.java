@@ -52,15 +52,17 @@ record NodePoll(List<NodeProbe> nodes) {
     }
 
     private static NodePoll await(StatusPages pages, List<Supplier<NodeProbe>> probes) {
-        long begun = System.nanoTime();
+        long deadline = System.nanoTime() + FIRST_ANSWER_WAIT.toNanos();
+        boolean answered = false;
         while (true) {
             var poll = new NodePoll(inParallel(probes));
             poll = poll.hasQuorum() ? poll : poll.withOtherMembers(pages);
             long maybeUp = poll.nodes.stream().filter(n -> n.outcome() != Outcome.DOWN).count();
-            Duration limit = poll.reachable() == 0 ? FIRST_ANSWER_WAIT : ELECTION_WAIT;
-            if (poll.hasQuorum()
-                    || maybeUp < poll.majority()
-                    || System.nanoTime() - begun > limit.toNanos()) {
+            if (!answered && poll.reachable() > 0) {
+                answered = true;
+                deadline = System.nanoTime() + ELECTION_WAIT.toNanos();
+            }
+            if (poll.hasQuorum() || maybeUp < poll.majority() || System.nanoTime() - deadline > 0) {
                 return poll;
             }
             Patience.rest(RETRY_MILLIS);
