@@ -136,10 +136,12 @@ final class DockerOutputReader implements OutputReader {
             return false;
         }
         try {
+            // A restart policy may have started it again meanwhile.
+            boolean growing = isRunning(inspect());
             long damaged =
                     local
-                            ? TornLocalLogs.repair(Path.of(path), isRunning(container))
-                            : TornLogs.repair(Path.of(path), isRunning(container));
+                            ? TornLocalLogs.repair(Path.of(path), growing)
+                            : TornLogs.repair(Path.of(path), growing);
             if (damaged > 0) {
                 log.atWarn()
                         .addKeyValue("id", runtimeId)
