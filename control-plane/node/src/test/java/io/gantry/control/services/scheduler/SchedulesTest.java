@@ -231,4 +231,26 @@ final class SchedulesTest extends EventsFixture {
                         .build();
         fails("ValidationException", "'Count'", () -> create(r -> r.target(universal)));
     }
+
+    @Test
+    void anUnchangedInputIsValidatedForANewTarget() {
+        Target before = job.toBuilder().input(json("{'containerOverrides':[]}")).build();
+        create(r -> r.target(before));
+        Target after =
+                Target.builder()
+                        .arn("arn:aws:scheduler:::aws-sdk:ecs:updateService")
+                        .roleArn(job.roleArn())
+                        .input(before.input())
+                        .build();
+        fails(
+                "ValidationException",
+                "Invalid Input",
+                () ->
+                        scheduler.updateSchedule(
+                                r ->
+                                        r.name("s")
+                                                .scheduleExpression("rate(1 minute)")
+                                                .flexibleTimeWindow(w -> w.mode("OFF"))
+                                                .target(after)));
+    }
 }
