@@ -2,10 +2,8 @@ package io.gantry.control.security;
 
 import io.gantry.common.time.Clock;
 import io.gantry.control.config.ControlPlaneConfig;
-import io.gantry.control.kernel.raft.transport.LocalHandshake;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.kernel.tls.TlsFiles;
-import io.gantry.control.kernel.tls.TlsMode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -21,12 +19,7 @@ public final class NodeTlsLoader {
         List<String> hosts =
                 new ArrayList<>(hosts(config.self().host(), config.publicUrl(), config.nodeUrl()));
         hosts.addAll(config.tls().names());
-        NodeTls tls =
-                new NodeTls(config.node(), hosts, clock).load(TlsFiles.in(config.dataDirectory()));
-        if (tls.mode() == TlsMode.ACCEPT) {
-            LocalHandshake.run(tls);
-        }
-        return tls;
+        return new NodeTls(config.node(), hosts, clock).load(TlsFiles.in(config.dataDirectory()));
     }
 
     /** The peer address, the hosts of the URLs and the loopback names. */

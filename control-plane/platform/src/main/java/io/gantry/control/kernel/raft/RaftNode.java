@@ -8,9 +8,11 @@ import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.kernel.raft.disk.DiskWatch;
 import io.gantry.control.kernel.raft.disk.LevelMark;
 import io.gantry.control.kernel.raft.snapshot.SnapshotImage;
+import io.gantry.control.kernel.raft.transport.LocalHandshake;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.tls.NodeTls;
+import io.gantry.control.kernel.tls.TlsMode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,6 +150,9 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
     /** The same with somebody who sees all that this node applies, also what it applies again. */
     public static RaftNode start(RaftConfig config, ApplyListener witness, NodeTls tls)
             throws IOException {
+        if (tls.mode() == TlsMode.ACCEPT) {
+            LocalHandshake.run(tls);
+        }
         DataDirectory directory =
                 DataDirectory.open(config.dataDirectory(), config.limits().freeBytes());
         NodeParts parts = null;
