@@ -33,7 +33,7 @@ final class TlsPeers implements OperatorCall {
     private static final Logger log = LoggerFactory.getLogger(TlsPeers.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** Below the limit of the command line, so that it gets the error. */
+    /** A change can include the process's first TLS handshake. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(12);
 
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -110,6 +110,7 @@ final class TlsPeers implements OperatorCall {
                 post(member, CHANGE, message);
             }
         } catch (IOException failed) {
+            log.atWarn().setCause(failed).addKeyValue("node", member.id()).log("TLS change failed");
             throw OperatorRefused.unavailable(
                     "%s (%s) did not make the change: %s. See its log, and repeat the command."
                             .formatted(member.id(), member.address(), failed.getMessage()));

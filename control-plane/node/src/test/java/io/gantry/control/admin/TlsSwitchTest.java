@@ -27,7 +27,9 @@ class TlsSwitchTest {
         // Its certificate is then not valid yet.
         time.advance(Duration.ofDays(40));
 
-        assertThatThrownBy(() -> change.advance(TlsMode.ACCEPT)).isInstanceOf(SSLException.class);
+        assertThatThrownBy(() -> change.advance(TlsMode.ACCEPT))
+                .isInstanceOf(SSLException.class)
+                .hasMessageContaining("PKIX");
 
         assertThat(tls.mode()).isEqualTo(TlsMode.OFF);
         assertThat(TlsFiles.in(directory).readMode()).isEqualTo(TlsMode.OFF);

@@ -27,7 +27,9 @@ public final class LocalHandshake {
                 throw new SSLException("the node's TLS handshake with itself did not finish");
             }
         } catch (DecoderException rejected) {
-            throw new SSLException("the node's TLS handshake with itself failed", rejected);
+            throw new SSLException(
+                    "the node's TLS handshake with itself failed: " + rejected.getMessage(),
+                    rejected);
         } finally {
             client.finishAndReleaseAll();
             server.finishAndReleaseAll();
