@@ -43,6 +43,9 @@ final class YamlReader {
     private static final Pattern DASH_DELIMITER =
             Pattern.compile("((?:Join|Split)[\"']?:?\\s*+\\[\\s*+)-(?=,)");
 
+    private static final Pattern NO_BREAK_SPACE_AFTER_KEY =
+            Pattern.compile("(?m)^[- \u00A0]*+\\w++:\u00A0");
+
     private final Iterator<Event> events;
     private final Map<String, JsonNode> anchors = new HashMap<>();
     private long aliasBudget;
@@ -72,8 +75,12 @@ final class YamlReader {
             if (String.valueOf(malformed.getProblem()).contains("'-'") && dash.find()) {
                 return read(dash.replaceAll("$1'-'"), maxBytes);
             }
+            Matcher key = NO_BREAK_SPACE_AFTER_KEY.matcher(text);
             String hint =
-                    text.contains(":\u00A0") ? "; a no-break space (U+00A0) follows a colon" : "";
+                    key.find()
+                            ? "; line %d has a no-break space (U+00A0) after its key"
+                                    .formatted(text.substring(0, key.end()).lines().count())
+                            : "";
             throw malformed(malformed.getProblem() + hint, malformed.getProblemMark());
         } catch (ReaderException malformed) {
             throw Documents.malformed(

@@ -342,6 +342,8 @@ class TemplateTest {
     @Test
     void aNoBreakSpaceAfterAKeyIsNamed() {
         assertThatThrownBy(() -> Template.parse("Description:\u00A0web\nResources: {}\n"))
-                .hasMessageContaining("no-break space");
+                .hasMessageContaining("line 1 has a no-break space");
+        assertThatThrownBy(() -> Template.parse("Description: 'a:\u00A0b'\nResources: {\n"))
+                .hasMessageNotContaining("no-break space");
     }
 }
