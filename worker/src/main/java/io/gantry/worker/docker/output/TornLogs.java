@@ -46,6 +46,7 @@ final class TornLogs {
                         StandardOpenOption.WRITE,
                         LinkOption.NOFOLLOW_LINKS)) {
             InputStream in = new BufferedInputStream(Channels.newInputStream(file));
+            long size = file.size();
             var line = new StringBuilder();
             long offset = 0;
             long damaged = 0;
@@ -58,7 +59,10 @@ final class TornLogs {
                     line.setLength(0);
                 }
             }
-            int rest = growing ? line.lastIndexOf("\0") + 1 : damagedPrefix(line.toString());
+            int rest =
+                    growing || file.size() != size
+                            ? line.lastIndexOf("\0") + 1
+                            : damagedPrefix(line.toString());
             return damaged + blank(file, offset, rest);
         }
     }
