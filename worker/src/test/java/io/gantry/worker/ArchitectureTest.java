@@ -1,5 +1,6 @@
 package io.gantry.worker;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -79,6 +80,9 @@ final class ArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.gantry.worker.(*)..").should().beFreeOfCycles().check(CLASSES);
-        slices().matching("io.gantry.worker.docker.(*)").should().beFreeOfCycles().check(CLASSES);
+        slices().matching("io.gantry.worker.(**)")
+                .should()
+                .beFreeOfCycles()
+                .check(CLASSES.that(resideInAPackage("io.gantry.worker.docker..")));
     }
 }
