@@ -92,6 +92,10 @@ public final class LeaveCommand implements Callable<Integer> {
             }
             return tasks;
         }
+        if (silent) {
+            throw new Failure(
+                    "The container engine does not answer. Start it, or leave its containers behind with --force.");
+        }
         int running = tasks.running();
         if (running > 0) {
             throw new Failure(
@@ -103,10 +107,6 @@ public final class LeaveCommand implements Callable<Integer> {
             throw new Failure(
                     "The worker holds the volumes %s. Wait until they have moved, or snapshot and delete them, or use --force."
                             .formatted(String.join(", ", volumes)));
-        }
-        if (silent) {
-            throw new Failure(
-                    "The container engine does not answer. Start it, or leave its containers behind with --force.");
         }
         return tasks;
     }
