@@ -78,6 +78,15 @@ final class DoctorIT {
             Await.PROCESSES.until("no error", () -> !status().contains("\nerror "));
             assertThat(workers.getFirst().run(gantry(workers.getFirst(), "doctor")))
                     .containsPattern("\nok .*clock.*nodes, ports.*tunnel, vrrp");
+
+            Host stopped = workers.getLast();
+            stopped.run("pkill", "-f", "worker --confi[g] " + stopped.directory);
+            Await.PROCESSES.until(
+                    "the finding about the stopped worker",
+                    () ->
+                            stopped.attempt(gantry(stopped, "doctor"))
+                                    .output()
+                                    .contains("nodes: the worker is not connected"));
         }
     }
 

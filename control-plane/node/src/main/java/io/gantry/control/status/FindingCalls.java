@@ -87,9 +87,19 @@ public final class FindingCalls {
         @Override
         public JsonNode answer(JsonNode request, Identity caller) {
             WorkerKey key = replica.state().get(WorkerKey.TABLE, caller.accessKey());
-            return key == null || key.instance() == null
-                    ? json(new Findings(List.of()), null)
-                    : about(key.instance().toString());
+            if (key == null || key.instance() == null) {
+                return json(new Findings(List.of()), null);
+            }
+            String id = key.instance().toString();
+            var instance = key.instance();
+            boolean connected =
+                    replica.state()
+                            .everywhere()
+                            .map(region -> ClusterState.of(region).workers().get(instance))
+                            .anyMatch(row -> row != null && row.connected());
+            return connected
+                    ? about(id)
+                    : json(new Findings(List.of(Machine.disconnected(id))), id);
         }
     }
 
