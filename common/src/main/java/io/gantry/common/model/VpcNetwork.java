@@ -24,10 +24,12 @@ public record VpcNetwork(
         List<Group> groups,
         List<Balancer> balancers,
         @Nullable Encryption encryption,
-        boolean foreign) {
-    /** An older control plane sends no balancers. */
+        boolean foreign,
+        List<Peering> peerings) {
+    /** An older control plane sends no balancers or peerings. */
     public VpcNetwork {
         balancers = Objects.requireNonNullElse(balancers, List.of());
+        peerings = Objects.requireNonNullElse(peerings, List.of());
     }
 
     public VpcNetwork(
@@ -36,7 +38,7 @@ public record VpcNetwork(
             List<String> cidrs,
             List<Interface> interfaces,
             List<Group> groups) {
-        this(id, vni, cidrs, interfaces, groups, List.of(), null, false);
+        this(id, vni, cidrs, interfaces, groups, List.of(), null, false, List.of());
     }
 
     public VpcNetwork(
@@ -46,20 +48,33 @@ public record VpcNetwork(
             List<Interface> interfaces,
             List<Group> groups,
             List<Balancer> balancers) {
-        this(id, vni, cidrs, interfaces, groups, balancers, null, false);
+        this(id, vni, cidrs, interfaces, groups, balancers, null, false, List.of());
     }
 
     public VpcNetwork withBalancers(List<Balancer> changed) {
-        return new VpcNetwork(id, vni, cidrs, interfaces, groups, changed, encryption, foreign);
+        return new VpcNetwork(
+                id, vni, cidrs, interfaces, groups, changed, encryption, foreign, peerings);
     }
 
     public VpcNetwork withEncryption(List<Interface> changed, Encryption added) {
-        return new VpcNetwork(id, vni, cidrs, changed, groups, balancers, added, foreign);
+        return new VpcNetwork(id, vni, cidrs, changed, groups, balancers, added, foreign, peerings);
     }
 
     public VpcNetwork withForeign(boolean changed) {
-        return new VpcNetwork(id, vni, cidrs, interfaces, groups, balancers, encryption, changed);
+        return new VpcNetwork(
+                id, vni, cidrs, interfaces, groups, balancers, encryption, changed, peerings);
     }
+
+    public VpcNetwork withPeerings(List<Peering> changed) {
+        return new VpcNetwork(
+                id, vni, cidrs, interfaces, groups, balancers, encryption, foreign, changed);
+    }
+
+    /** A connection to another VPC. A worker with tasks in either gets the state of both. */
+    public record Peering(String vpcId, List<PeerRoute> routes) {}
+
+    /** Lets a subnet send to a range of the peer. */
+    public record PeerRoute(String subnetCidr, String destinationCidr) {}
 
     /**
      * How workers protect the traffic between them.

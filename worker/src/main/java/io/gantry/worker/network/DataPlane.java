@@ -107,7 +107,14 @@ public final class DataPlane {
                 encryption.plan(
                         vpcs.stream().map(vpc -> new LocalVpc(vpc, tunnel)).toList(),
                         () -> plainInterfaces(opened.values()));
-        opened.replaceAll((_, view) -> new LocalVpc(view.vpc(), tunnel, stages));
+        List<VpcNetwork> routed = opened.values().stream().map(LocalVpc::vpc).toList();
+        opened.replaceAll(
+                (_, view) ->
+                        new LocalVpc(
+                                view.vpc(),
+                                tunnel,
+                                stages,
+                                PeeringLinks.peersOf(view.vpc(), routed)));
         views = opened;
         try {
             encryption.apply();

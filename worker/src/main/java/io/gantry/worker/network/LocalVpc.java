@@ -6,14 +6,24 @@ import io.gantry.common.model.VpcNetwork.Interface;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A VPC as the worker with the endpoint {@code tunnel} sees it.
  *
  * @param stages by the key of each peer that is not {@code PLAIN}
+ * @param peered those of its peered VPCs that have a router on this worker
  */
-record LocalVpc(VpcNetwork vpc, Tunnel tunnel, Map<String, EncryptionStage> stages) {
+record LocalVpc(
+        VpcNetwork vpc,
+        Tunnel tunnel,
+        Map<String, EncryptionStage> stages,
+        List<VpcNetwork> peered) {
+    LocalVpc(VpcNetwork vpc, Tunnel tunnel, Map<String, EncryptionStage> stages) {
+        this(vpc, tunnel, stages, List.of());
+    }
+
     LocalVpc(VpcNetwork vpc, Tunnel tunnel) {
         this(vpc, tunnel, Map.of());
     }
@@ -28,7 +38,11 @@ record LocalVpc(VpcNetwork vpc, Tunnel tunnel, Map<String, EncryptionStage> stag
                         || eni.tunnel().startsWith("127.")
                         || eni.tunnel().startsWith(tunnel.address() + ':')
                 ? null
-                : vpc.encryption().keys().get(eni.id());
+                : tunnelled()
+                        .flatMap(each -> Stream.ofNullable(each.encryption()))
+                        .flatMap(each -> Stream.ofNullable(each.keys().get(eni.id())))
+                        .findFirst()
+                        .orElse(null);
     }
 
     EncryptionStage stage(Interface eni) {
@@ -57,10 +71,27 @@ record LocalVpc(VpcNetwork vpc, Tunnel tunnel, Map<String, EncryptionStage> stag
         return vpc.interfaces().stream().filter(eni -> eni.tunnel().equals(own)).toList();
     }
 
+    /**
+     * Traffic between two VPCs uses the tunnel with the lower identifier in both directions, so
+     * each router sees all packets of a connection.
+     */
+    private Stream<VpcNetwork> tunnelled() {
+        return Stream.concat(
+                Stream.of(vpc), peered.stream().filter(peer -> peer.vni() > vpc.vni()));
+    }
+
+    /** The interfaces of this VPC and of its peers. */
+    List<Interface> reachable() {
+        return Stream.concat(Stream.of(vpc), peered.stream())
+                .flatMap(each -> each.interfaces().stream())
+                .toList();
+    }
+
     /** The interfaces on other workers that have a tunnel. */
     List<Interface> remote() {
         String own = tunnel.toString();
-        return vpc.interfaces().stream()
+        return tunnelled()
+                .flatMap(each -> each.interfaces().stream())
                 .filter(eni -> !eni.tunnel().isEmpty() && !eni.tunnel().equals(own))
                 .toList();
     }

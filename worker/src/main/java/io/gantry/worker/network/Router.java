@@ -27,6 +27,7 @@ final class Router {
     private boolean unused;
 
     private boolean hasEncryptedTunnel;
+    private boolean mayHavePeers;
 
     /** Whether the {@link ResolverRoute} is in place; null for a router that was just adopted. */
     private @Nullable Boolean resolving;
@@ -36,6 +37,7 @@ final class Router {
         this.uplink = uplink;
         this.mtu = mtu;
         this.unused = unused;
+        mayHavePeers = !unused;
         resolving = unused ? false : null;
     }
 
@@ -151,6 +153,11 @@ final class Router {
                                 RouteCommands.encryptedPeers(view).stream())
                         .toList());
         inside.batch("ip", RouteCommands.routeRemote(view, actual));
+        mayHavePeers |= !view.peered().isEmpty();
+        if (mayHavePeers) {
+            PeeringLinks.reconcile(inside, view, mtu);
+            mayHavePeers = !view.peered().isEmpty();
+        }
     }
 
     private void addEncryptedTunnel(LocalVpc view, PeerKey key) throws IOException {

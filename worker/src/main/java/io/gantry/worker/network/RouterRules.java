@@ -47,7 +47,7 @@ final class RouterRules {
 
     private RouterRules(LocalVpc view) {
         view.vpc().groups().forEach(group -> groups.put(group.id(), group));
-        for (Interface eni : view.vpc().interfaces()) {
+        for (Interface eni : view.reachable()) {
             for (String group : eni.groups()) {
                 members.computeIfAbsent(group, _ -> new ArrayList<>())
                         .add(IpRange.ipv4Address(eni.privateIp()));
@@ -74,10 +74,46 @@ final class RouterRules {
             }
         }
         rules.balancers(view);
+        if (!view.peered().isEmpty()) {
+            rules.peerings(view);
+        }
         if (view.usesWireGuard()) {
             rules.encryption(view, mtu);
         }
         return rules.script.toString();
+    }
+
+    /**
+     * Each packet to a peer needs a route, also a reply. Nothing passes from a peer to a third
+     * network.
+     */
+    private void peerings(LocalVpc view) {
+        add("chain", "to_peer");
+        for (VpcNetwork peer : view.peered()) {
+            for (String cidr : peer.cidrs()) {
+                IpRange range = IpRange.ipv4(cidr);
+                script.append(
+                        "insert rule ip vpc egress iifname \"t*\" ip daddr %s jump to_peer\n"
+                                .formatted(range));
+                view.vpc().peerings().stream()
+                        .filter(each -> each.vpcId().equals(peer.id()))
+                        .flatMap(each -> each.routes().stream())
+                        .filter(route -> range.overlaps(IpRange.ipv4(route.destinationCidr())))
+                        .forEach(
+                                route -> {
+                                    IpRange to = IpRange.ipv4(route.destinationCidr());
+                                    add(
+                                            "rule",
+                                            "to_peer ip saddr %s ip daddr %s return"
+                                                    .formatted(
+                                                            IpRange.ipv4(route.subnetCidr()),
+                                                            range.contains(to) ? to : range));
+                                });
+            }
+        }
+        add("rule", "to_peer drop");
+        add("rule", "egress iifname \"p*\" ip daddr @cidrs accept");
+        add("rule", "egress iifname \"vx*\" oifname \"p*\" ip saddr @cidrs accept");
     }
 
     /**
@@ -111,7 +147,12 @@ final class RouterRules {
             String address = IpRange.ipv4Address(balancer.address());
             List<String> nodes = addresses(view.local(), balancer);
             if (nodes.isEmpty()) {
-                nodes = addresses(view.remote(), balancer);
+                nodes =
+                        addresses(
+                                view.reachable().stream()
+                                        .filter(eni -> !eni.tunnel().isEmpty())
+                                        .toList(),
+                                balancer);
             }
             script.append(
                     "insert rule ip vpc egress iifname \"t*\" ct state new ct original ip daddr %s %s\n"

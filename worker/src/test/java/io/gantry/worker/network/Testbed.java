@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Three hosts and a client machine on one LAN, all network namespaces without a link to this
@@ -113,14 +114,21 @@ final class Testbed implements AutoCloseable {
         return shell(in).run("", "sh", "-ec", script);
     }
 
-    /** Sends each worker the VPCs in which it has tasks, and starts a server in each new task. */
+    /**
+     * Sends each worker the VPCs in which it has tasks and their peers, and starts a server in each
+     * new task.
+     */
     void apply(VpcNetwork... vpcs) throws IOException {
         for (var worker : workers.entrySet()) {
             List<VpcNetwork> own =
                     List.of(vpcs).stream()
                             .filter(
                                     vpc ->
-                                            vpc.interfaces().stream()
+                                            Stream.concat(
+                                                            Stream.of(vpc),
+                                                            PeeringLinks.peersOf(vpc, List.of(vpcs))
+                                                                    .stream())
+                                                    .flatMap(each -> each.interfaces().stream())
                                                     .anyMatch(
                                                             eni ->
                                                                     eni.tunnel()
