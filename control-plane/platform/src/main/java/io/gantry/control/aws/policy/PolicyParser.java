@@ -174,9 +174,11 @@ final class PolicyParser {
                             .formatted(operator.getKey()));
             for (Map.Entry<String, JsonNode> key : operator.getValue().properties()) {
                 List<Template> values =
-                        texts(key.getValue(), key.getKey()).stream()
-                                .map(value -> Template.parse(value, variables))
-                                .toList();
+                        key.getValue().isArray() && key.getValue().isEmpty()
+                                ? List.of()
+                                : texts(key.getValue(), key.getKey()).stream()
+                                        .map(value -> Template.parse(value, variables))
+                                        .toList();
                 conditions.add(new Condition(operator.getKey(), key.getKey(), values));
             }
         }

@@ -1,8 +1,11 @@
 package io.gantry.control.services.iam.core;
 
+import io.gantry.common.table.BundledTable;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.View;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -10,11 +13,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The AWS managed policies. They are part of the program and take no state. Each has AWS's
- * permissions for the services that ECS stacks use, and one version.
+ * The AWS managed policies. They are part of the program and take no state. Each has one version.
+ * The catalogs have the common ones, with the permissions that Gantry's services check; the others
+ * are as AWS publishes them.
  */
 public final class AwsManagedPolicies {
     public static final String ARN_PREFIX = "arn:aws:iam::aws:policy/";
+
+    /** An older node would ignore such a policy, also one that denies. */
+    private static final int PUBLISHED_LEVEL = 3;
 
     private static final long CREATED_AT_MILLIS =
             Instant.parse("2015-02-06T00:00:00Z").toEpochMilli();
@@ -27,13 +34,31 @@ public final class AwsManagedPolicies {
 
     private AwsManagedPolicies() {}
 
-    public static @Nullable Resource<ManagedPolicy> find(String arn) {
-        return BY_ARN.get(arn);
+    /** Loaded at the first use of a policy that no catalog has: its documents take 3 MiB. */
+    private static final class Published {
+        static final Map<String, Resource<ManagedPolicy>> ALL = load();
+
+        private static Map<String, Resource<ManagedPolicy>> load() {
+            var all = new HashMap<>(BY_ARN);
+            for (List<String> line :
+                    BundledTable.rows(AwsManagedPolicies.class, "managed-policies.tsv.gz", "\t")) {
+                all.putIfAbsent(
+                        ARN_PREFIX + line.getFirst(),
+                        row(GeneralPolicyCatalog.policy(line.getFirst(), line.getLast())));
+            }
+            return Map.copyOf(all);
+        }
+    }
+
+    public static @Nullable Resource<ManagedPolicy> find(View view, String arn) {
+        return BY_ARN.containsKey(arn) || view.level() < PUBLISHED_LEVEL
+                ? BY_ARN.get(arn)
+                : Published.ALL.get(arn);
     }
 
     /** In no particular order. The rows have version 0. */
     public static Collection<Resource<ManagedPolicy>> all() {
-        return BY_ARN.values();
+        return Published.ALL.values();
     }
 
     private static Resource<ManagedPolicy> row(ManagedPolicy policy) {

@@ -25,6 +25,10 @@ final class GeneralPolicyCatalog {
 
     /** Declares a policy by its path and name, as they follow {@code policy/} in its ARN. */
     static ManagedPolicy policy(String pathAndName, Allow... statements) {
+        return policy(pathAndName, Allow.document(statements));
+    }
+
+    static ManagedPolicy policy(String pathAndName, String document) {
         int start = pathAndName.lastIndexOf('/') + 1;
         String id = String.format(Locale.ROOT, "ANPAAWS%014X", pathAndName.hashCode());
         return new ManagedPolicy(
@@ -35,7 +39,7 @@ final class GeneralPolicyCatalog {
                         List.of(),
                         0,
                         0)
-                .plusVersion(Allow.document(statements), 0, true);
+                .plusVersion(document, 0, true);
     }
 
     static List<ManagedPolicy> all() {

@@ -144,7 +144,7 @@ public final class IamState {
     public static @Nullable Resource<ManagedPolicy> findPolicy(
             View view, String account, String arn) {
         return arn.startsWith(AwsManagedPolicies.ARN_PREFIX)
-                ? AwsManagedPolicies.find(arn)
+                ? AwsManagedPolicies.find(view, arn)
                 : findByArn(view, POLICIES, account, arn);
     }
 }
