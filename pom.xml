@@ -40,6 +40,7 @@
         <awssdk.applicationautoscaling.version>2.49.3</awssdk.applicationautoscaling.version>
         <awssdk.efs.version>2.41.24</awssdk.efs.version>
         <awssdk.backup.version>2.42.40</awssdk.backup.version>
+        <awssdk.resourcegroups.version>2.40.2</awssdk.resourcegroups.version>
         <awssdk.tagging.version>2.41.18</awssdk.tagging.version>
         <awssdk.http.version>2.57.8</awssdk.http.version>
         <commons-compress.version>1.28.0</commons-compress.version>
@@ -277,6 +278,25 @@
                 <groupId>software.amazon.awssdk</groupId>
                 <artifactId>efs</artifactId>
                 <version>${awssdk.efs.version}</version>
+                <exclusions>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>netty-nio-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache5-client</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>software.amazon.awssdk</groupId>
+                <artifactId>resourcegroups</artifactId>
+                <version>${awssdk.resourcegroups.version}</version>
                 <exclusions>
                     <exclusion>
                         <groupId>software.amazon.awssdk</groupId>

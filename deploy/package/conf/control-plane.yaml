@@ -56,6 +56,9 @@ data-dir: /var/lib/gantry/control-plane
 # New load balancers get names in this domain. The same on all nodes.
 #dns-domain: gantry.example.com
 
+# Stacks do not create resources of these types. The same on all nodes.
+#skipped-resource-types: ["AWS::CloudFront::*", "AWS::WAFv2::*"]
+
 # Where Auto Scaling groups get machines: exec runs your script, none has no machines. The same on
 # all nodes. See docs/workloads/cluster-autoscaling.md.
 #machine-provider: exec

@@ -95,6 +95,7 @@ export default function Stack() {
                     Resource: (resource) => resource.LogicalResourceId,
                     Type: (resource) => resource.ResourceType,
                     Status: (resource) => <Status of={resource.ResourceStatus} />,
+                    Reason: (resource) => resource.ResourceStatusReason,
                     "Physical id": (resource) => <span className="break">{resource.PhysicalResourceId}</span>,
                 }}
             />

@@ -34,6 +34,7 @@ RESPONSES_HEADER = """\
 """
 
 BOTOCORE_NAMES = {
+    "resourcegroups": "resource-groups",
     "applicationautoscaling": "application-autoscaling",
     "cloudwatchlogs": "logs",
     "elasticloadbalancingv2": "elbv2",

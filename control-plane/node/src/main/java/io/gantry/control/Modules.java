@@ -34,6 +34,7 @@ import io.gantry.control.services.backup.BackupModule;
 import io.gantry.control.services.backup.core.AwsBackupState;
 import io.gantry.control.services.cloudformation.CloudFormationModule;
 import io.gantry.control.services.cloudformation.core.StackState;
+import io.gantry.control.services.cloudformation.types.SkipRules;
 import io.gantry.control.services.cloudwatch.CloudWatchModule;
 import io.gantry.control.services.cloudwatch.alarm.AlarmModule;
 import io.gantry.control.services.cloudwatch.core.CloudWatchState;
@@ -63,6 +64,7 @@ import io.gantry.control.services.efs.EfsModule;
 import io.gantry.control.services.efs.core.EfsState;
 import io.gantry.control.services.elb.ElbModule;
 import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.control.services.elb.core.S3AccessLogs;
 import io.gantry.control.services.eventbridge.EventBridgeModule;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.invoke.TargetDefinitions;
@@ -75,6 +77,8 @@ import io.gantry.control.services.kms.core.KmsState;
 import io.gantry.control.services.logs.LogsModule;
 import io.gantry.control.services.logs.controller.LogMaintenance;
 import io.gantry.control.services.logs.core.LogsState;
+import io.gantry.control.services.resourcegroups.ResourceGroupsModule;
+import io.gantry.control.services.resourcegroups.core.StoredResourceGroup;
 import io.gantry.control.services.route53.Route53Module;
 import io.gantry.control.services.route53.core.Route53State;
 import io.gantry.control.services.s3.S3Module;
@@ -135,6 +139,8 @@ public final class Modules implements Schema.Source {
         EcrState.declare(schema);
         StackState.declare(schema);
         KmsState.declare(schema);
+        StoredResourceGroup.TYPE.declare(schema);
+        S3AccessLogs.CURSORS.declare(schema);
     }
 
     /** Creates the services of a node. */
@@ -145,7 +151,8 @@ public final class Modules implements Schema.Source {
             DocumentFetcher documents,
             NodeTls tls,
             @Nullable String dnsDomain,
-            Timing scalingTiming) {
+            Timing scalingTiming,
+            List<String> skippedTypes) {
         ecs.sessions().assign(new EbsWork(new ResticRepositories(node)));
         var backup =
                 new BackupModule(node, new Authorizer(node.replica(), node.clock(), principals()));
@@ -170,7 +177,8 @@ public final class Modules implements Schema.Source {
                         new AutoScalingModule(
                                 node,
                                 machines,
-                                (state, group) -> GroupWorkers.of(state, group).statuses()),
+                                (state, group) -> GroupWorkers.of(state, group).statuses(),
+                                new InstancePorts()),
                         new Route53Module(node, ZoneUpdates.SOURCES),
                         new CloudMapModule(node),
                         new CloudWatchModule(node),
@@ -204,13 +212,15 @@ public final class Modules implements Schema.Source {
                                 node,
                                 new Authorizer(node.replica(), node.clock(), principals()),
                                 ecs.settings().hooks(),
-                                ecs.settings().endpoints().api()),
+                                ecs.settings().endpoints().api(),
+                                new SkipRules(skippedTypes)),
                         new KmsModule(
                                 node, new Authorizer(node.replica(), node.clock(), principals())),
                         new SsmModule(
                                 node, new Authorizer(node.replica(), node.clock(), principals())),
                         new ResticModule(node, InstanceHosts::isRegistered),
                         new IamModule(node),
+                        new ResourceGroupsModule(node),
                         new SecretsManagerModule(
                                 node, new Authorizer(node.replica(), node.clock(), principals())),
                         new LogsModule(node));

@@ -35,6 +35,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
      * @param documents fetches the keys of identity providers
      * @param tls has the authority that issues requested certificates
      * @param dnsDomain the domain of the names of load balancers; null if they have none
+     * @param skippedTypes the resource types that stacks do not create
      */
     public record Choices(
             Supplier<InstallationIdentity> identity,
@@ -43,11 +44,20 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
             DocumentFetcher documents,
             NodeTls tls,
             @Nullable String dnsDomain,
-            Timing scalingTiming) {
+            Timing scalingTiming,
+            List<String> skippedTypes) {
         /** For a node without a network. */
         public Choices(
                 Supplier<InstallationIdentity> identity, Policy policy, EcsModule.Settings ecs) {
-            this(identity, policy, ecs, DocumentFetcher.OFFLINE, NodeTls.off(), null, Timing.FAST);
+            this(
+                    identity,
+                    policy,
+                    ecs,
+                    DocumentFetcher.OFFLINE,
+                    NodeTls.off(),
+                    null,
+                    Timing.FAST,
+                    List.of());
         }
     }
 
@@ -75,7 +85,8 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
                         choices.documents(),
                         choices.tls(),
                         choices.dnsDomain(),
-                        choices.scalingTiming());
+                        choices.scalingTiming(),
+                        choices.skippedTypes());
         CommandLog commands = node.commands();
         Timers leader = node.loops().leader();
         new ControllerRunner(

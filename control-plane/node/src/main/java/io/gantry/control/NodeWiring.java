@@ -184,7 +184,8 @@ final class NodeWiring {
                 address -> identityProviders.get(address, Duration.ofSeconds(5)),
                 security.tls(),
                 config.dnsDomain(),
-                config.scalingTiming());
+                config.scalingTiming(),
+                config.skippedTypes());
     }
 
     /** The API, Raft and live-store ports of all members. */

@@ -1,5 +1,6 @@
 package io.gantry.control;
 
+import software.amazon.awssdk.services.resourcegroups.ResourceGroupsClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.wire.Api;
@@ -98,7 +99,7 @@ class EveryOperationTest {
                 Map.entry("sns", node.client(SnsClient.builder(), region, key)),
                 Map.entry(
                         "cloudformation", node.client(CloudFormationClient.builder(), region, key)),
-                Map.entry("scheduler", node.client(SchedulerClient.builder(), region, key)),
+                Map.entry("resource-groups", node.client(ResourceGroupsClient.builder(), region, key)), Map.entry("scheduler", node.client(SchedulerClient.builder(), region, key)),
                 Map.entry(
                         "application-autoscaling",
                         node.client(ApplicationAutoScalingClient.builder(), region, key)),

@@ -92,6 +92,9 @@ public final class TestNode {
     /** Receives each call that the dispatcher has answered. */
     public Consumer<Dispatcher.Answered> observer = _ -> {};
 
+    /** The setting skipped-resource-types. */
+    public final List<String> skippedTypes = new ArrayList<>();
+
     /** Whether requests need a valid signature. */
     public boolean verifiesSignatures;
 
@@ -165,7 +168,8 @@ public final class TestNode {
                                 address -> documents.fetch(address),
                                 tls,
                                 dnsDomain,
-                                Timing.FAST));
+                                Timing.FAST,
+                                skippedTypes));
         Authentication authentication = unverified(new Callers(log, time, Modules.principals()));
         var modules = new ArrayList<>(logic.modules());
         modules.add(new SessionApi(logic.ecs().context(), new FixedSessions(new ArrayList<>())));

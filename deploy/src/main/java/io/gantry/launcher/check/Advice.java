@@ -28,15 +28,6 @@ final class Advice {
                             Map.entry(
                                     "lambda",
                                     " Or serve it as a webhook that the setting functions names."),
-                            Map.entry(
-                                    "instance",
-                                    " Or add the machine as a worker with gantry join."),
-                            Map.entry(
-                                    "ec2instance",
-                                    " Or add the machine as a worker with gantry join."),
-                            Map.entry("launchconfiguration", " Or use a launch template."),
-                            Map.entry(
-                                    "autoscalinglaunchconfiguration", " Or use a launch template."),
                             Map.entry("code", " A pipeline can deploy to Gantry's endpoint.")));
 
     private Advice() {}
@@ -45,7 +36,7 @@ final class Advice {
     static String forTemplate(String type, boolean serviceIsServed) {
         return (serviceIsServed
                         ? "Gantry has the service but not this type: remove the resource, or give it a false condition."
-                        : "Move it to a stack on AWS, and pass its outputs as parameters.")
+                        : "Move it to a stack on AWS, and pass its outputs as parameters; or skip it with the setting skipped-resource-types.")
                 + alternative(type);
     }
 

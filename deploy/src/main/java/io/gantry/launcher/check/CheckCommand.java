@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -93,7 +94,13 @@ public final class CheckCommand implements Callable<Integer> {
         out.println(TerminalText.line(result.file()));
         for (Finding finding :
                 result.findings().stream()
-                        .sorted(Comparator.comparing(Finding::verdict))
+                        .filter(
+                                each ->
+                                        each.verdict() != Verdict.RUNS
+                                                || !(each.detail().isEmpty()
+                                                        || each.detail()
+                                                                .endsWith(Finding.UNKNOWN_VALUES)))
+                        .sorted(Comparator.comparing(Finding::verdict).reversed())
                         .toList()) {
             out.println(
                     TerminalText.line(
@@ -109,6 +116,22 @@ public final class CheckCommand implements Callable<Integer> {
                 out.println(" ".repeat(11) + finding.advice());
             }
         }
+        List<String> excludes = TerraformCheck.excludes(result.findings());
+        if (!excludes.isEmpty()) {
+            out.println(
+                    TerminalText.line(
+                            "  To apply the rest: tofu apply "
+                                    + excludes.stream()
+                                            .map(each -> "'" + each.replace("'", "'\\''") + "'")
+                                            .collect(Collectors.joining(" "))));
+        }
+        long partial =
+                result.findings().stream()
+                        .filter(each -> each.detail().endsWith(Finding.UNKNOWN_VALUES))
+                        .count();
+        if (partial > 0) {
+            out.printf("  %d partly checked, since %s%n", partial, Finding.UNKNOWN_VALUES);
+        }
         out.println();
     }
 
@@ -119,11 +142,12 @@ public final class CheckCommand implements Callable<Integer> {
         }
         ArrayNode files = report.putArray("files");
         for (Checker.Result result : results) {
-            ArrayNode list =
+            ObjectNode file =
                     files.addObject()
                             .put("file", result.file().toString())
-                            .put("error", result.error())
-                            .putArray("findings");
+                            .put("error", result.error());
+            TerraformCheck.excludes(result.findings()).forEach(file.putArray("arguments")::add);
+            ArrayNode list = file.putArray("findings");
             result.findings()
                     .forEach(
                             finding ->

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
  * @param advice what to do; empty if nothing
  */
 public record Finding(Verdict verdict, String subject, String type, String detail, String advice) {
+    static final String UNKNOWN_VALUES = "some values are known only at deployment";
+
     /** From good to bad. */
     public enum Verdict {
         RUNS,
@@ -41,7 +43,11 @@ public record Finding(Verdict verdict, String subject, String type, String detai
         }
 
         void partlyChecked() {
-            caveat = "partly checked, since some values are known only at deployment";
+            partlyChecked(UNKNOWN_VALUES);
+        }
+
+        void partlyChecked(String reason) {
+            caveat = "partly checked, since " + reason;
         }
 
         boolean hasMissing() {

@@ -1,5 +1,6 @@
 package io.gantry.launcher.check;
 
+import io.gantry.common.table.BundledTable;
 import io.gantry.control.aws.api.MemberRules;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +19,7 @@ final class MemberCheck {
     private static final Map<String, List<Rule>> RULES = new HashMap<>();
 
     static {
-        for (List<String> row : Tables.rows("members.tsv", "\t")) {
+        for (List<String> row : BundledTable.rows(MemberCheck.class, "members.tsv", "\t")) {
             RULES.computeIfAbsent(row.getFirst(), _ -> new ArrayList<>())
                     .add(new Rule(row.get(1), row.get(2), List.of(row.get(3).split(" "))));
         }
@@ -90,7 +91,7 @@ final class MemberCheck {
     }
 
     /** Terraform names a repeated block in the singular. */
-    private static String normalized(String name) {
+    static String normalized(String name) {
         String plain =
                 TERRAFORM_NAMES.getOrDefault(name, name).replace("_", "").toLowerCase(Locale.ROOT);
         return plain.endsWith("s") ? plain.substring(0, plain.length() - 1) : plain;

@@ -9,14 +9,18 @@ import io.gantry.control.services.cloudformation.template.PseudoParameters;
 import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.types.FunctionSupport;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
+import io.gantry.control.services.cloudformation.types.SkipRules;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Checks a CloudFormation template with the validation of CreateStack. */
+/**
+ * Checks a CloudFormation template with the validation of CreateStack, and then by creating its
+ * resources in memory.
+ */
 final class TemplateCheck {
     private static final Map<String, String> ECS_OPERATIONS =
             Map.of(
@@ -45,28 +49,44 @@ final class TemplateCheck {
         }
         BoundTemplate bound = template.bind(PseudoParameters.UNKNOWN, values);
         Map<String, List<String>> problems = bound.problems(ResourceTypes::find);
-        // The setting "functions" is not known here.
-        List<String> functions = FunctionSupport.unsupported(bound, _ -> true);
-        return template.resources().keySet().stream()
-                .map(bound.resources()::get)
-                .filter(Objects::nonNull)
-                .flatMap(
-                        resource ->
-                                check(
-                                        resource,
-                                        functions.contains(resource.logicalId())
-                                                ? null
-                                                : ResourceTypes.find(resource.type()),
-                                        problems.getOrDefault(resource.logicalId(), List.of()))
-                                        .stream())
+        Map<String, String> skipped = SkipRules.NONE.of(bound);
+        List<String> functions = FunctionSupport.unsupported(bound, skipped.keySet(), _ -> false);
+        var findings = new LinkedHashMap<String, Finding.Resource>();
+        var deployed = new HashMap<String, Finding.Resource>();
+        for (String id : bound.template().resources().keySet()) {
+            BoundTemplate.Resource declared = bound.resources().get(id);
+            if (declared == null) {
+                continue;
+            }
+            var resource = new Finding.Resource(id, declared.type());
+            findings.put(id, resource);
+            if (skipped.containsKey(id)) {
+                resource.stored(skipped.get(id), "");
+            } else {
+                check(
+                        declared,
+                        functions.contains(id) ? null : ResourceTypes.find(declared.type()),
+                        problems.getOrDefault(id, List.of()),
+                        resource);
+                deployed.put(id, resource);
+            }
+        }
+        try (var node =
+                new OfflineNode(
+                        OfflineNode.regionOf(
+                                bound.template().json().path("Resources").toString()))) {
+            new TemplateRun(node).run(template, values, deployed);
+        }
+        return findings.values().stream()
+                .flatMap(resource -> resource.findings().stream())
                 .toList();
     }
 
-    private static List<Finding> check(
+    private static void check(
             BoundTemplate.Resource declared,
             @Nullable ResourceHandler handler,
-            List<String> problems) {
-        var resource = new Finding.Resource(declared.logicalId(), declared.type());
+            List<String> problems,
+            Finding.Resource resource) {
         if (handler == null) {
             String service = declared.type().substring(0, declared.type().lastIndexOf(':') + 1);
             resource.missing(
@@ -77,7 +97,11 @@ final class TemplateCheck {
                                     && !service.equals("AWS::Lambda::")
                                     && ResourceTypes.names().stream()
                                             .anyMatch(name -> name.startsWith(service))));
-            return resource.findings();
+            return;
+        }
+        if (declared.deletionPolicy() == BoundTemplate.Policy.SNAPSHOT
+                || declared.updateReplacePolicy() == BoundTemplate.Policy.SNAPSHOT) {
+            resource.missing("The policy Snapshot is not supported.", "Use Retain or Delete.");
         }
         problems.forEach(problem -> resource.missing(problem, Advice.CORRECT));
         List<String> ignored =
@@ -96,6 +120,5 @@ final class TemplateCheck {
                 DefinitionCheck.validatePartial(request, resource);
             }
         }
-        return resource.findings();
     }
 }

@@ -1,23 +1,25 @@
 package io.gantry.launcher.check;
 
+import io.gantry.common.table.BundledTable;
 import io.gantry.control.services.cloudformation.template.Documents;
 import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.template.TemplateException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Checks the AWS resources and data sources in the output of {@code terraform show -json}. */
 final class TerraformCheck {
     private static final Map<String, String> OPERATIONS =
-            Tables.rows("terraform-types.txt", " ").stream()
+            BundledTable.rows(TerraformCheck.class, "terraform-types.txt", " ").stream()
                     .flatMap(
                             row ->
                                     row.stream()
@@ -57,11 +59,66 @@ final class TerraformCheck {
                                 unknown.put(
                                         change.path("address").asString(""),
                                         change.at("/change/after_unknown")));
-        return resources.entrySet().stream()
-                .flatMap(
-                        entry ->
-                                check(entry.getKey(), entry.getValue(), unknown.get(entry.getKey()))
-                                        .stream())
+        var findings = new ArrayList<Finding>();
+        try (var node =
+                new OfflineNode(
+                        OfflineNode.regionOf(
+                                resources.values().stream()
+                                        .map(
+                                                each ->
+                                                        each.at("/values/availability_zone")
+                                                                .toString())
+                                        .collect(Collectors.joining())))) {
+            var run = new PlanRun(node);
+            var expressions = new HashMap<String, JsonNode>();
+            addExpressions(plan.at("/configuration/root_module"), "", expressions);
+            resources.forEach(
+                    (address, declared) ->
+                            findings.addAll(
+                                    check(
+                                            address,
+                                            declared,
+                                            unknown.getOrDefault(
+                                                    address, MissingNode.getInstance()),
+                                            expressions.getOrDefault(
+                                                    address.replaceAll("\\[.*?]", ""),
+                                                    MissingNode.getInstance()),
+                                            run)));
+        }
+        return findings;
+    }
+
+    /**
+     * Collects the arguments of each resource as the configuration has them, by address without
+     * indexes.
+     */
+    private static void addExpressions(
+            JsonNode module, String prefix, Map<String, JsonNode> expressions) {
+        module.path("resources")
+                .forEach(
+                        each ->
+                                expressions.put(
+                                        prefix + each.path("address").asString(""),
+                                        each.path("expressions")));
+        module.path("module_calls")
+                .properties()
+                .forEach(
+                        call ->
+                                addExpressions(
+                                        call.getValue().path("module"),
+                                        prefix + "module." + call.getKey() + '.',
+                                        expressions));
+    }
+
+    /** The arguments with which OpenTofu leaves out what is missing, and all that depends on it. */
+    static List<String> excludes(List<Finding> findings) {
+        return findings.stream()
+                .filter(
+                        each ->
+                                each.verdict() == Finding.Verdict.MISSING
+                                        && each.type().matches("(data\\.)?aws_.*"))
+                .map(each -> "-exclude=" + each.subject())
+                .distinct()
                 .toList();
     }
 
@@ -76,7 +133,11 @@ final class TerraformCheck {
     }
 
     private static List<Finding> check(
-            String address, JsonNode declared, @Nullable JsonNode unknown) {
+            String address,
+            JsonNode declared,
+            JsonNode unknown,
+            JsonNode expressions,
+            PlanRun run) {
         String type = (isData(declared) ? "data." : "") + declared.path("type").asString();
         var resource = new Finding.Resource(address, type);
         String operation = OPERATIONS.get(type.replaceFirst("aws_alb(_|$)", "aws_lb$1"));
@@ -95,6 +156,13 @@ final class TerraformCheck {
         } else if (!isData(declared) && !declared.path("values").hasNonNull("id")) {
             // The provider fills in defaults and, once a resource has an id, what AWS has computed.
             MemberCheck.checkRejections(operation, declared.path("values"), resource);
+            if (declared.has("values")) {
+                run.check(
+                        type,
+                        operation,
+                        PlanRun.arguments(declared.path("values"), unknown, expressions),
+                        resource);
+            }
         }
         return resource.findings();
     }
@@ -104,10 +172,7 @@ final class TerraformCheck {
     }
 
     private static void checkEcs(
-            String operation,
-            ObjectNode values,
-            @Nullable JsonNode unknown,
-            Finding.Resource resource) {
+            String operation, ObjectNode values, JsonNode unknown, Finding.Resource resource) {
         JsonNode containers = values.path("container_definitions");
         if (containers.isString()) {
             try {
@@ -120,9 +185,8 @@ final class TerraformCheck {
         }
         MemberCheck.check("ecs:" + operation, values, resource);
         if (containers.isString()
-                && (unknown == null
-                        || Stream.of("cpu", "memory")
-                                .noneMatch(name -> unknown.path(name).asBoolean(false)))) {
+                && Stream.of("cpu", "memory")
+                        .noneMatch(name -> unknown.path(name).asBoolean(false))) {
             DefinitionCheck.validate(request(values), resource);
         } else if (operation.equals(DefinitionCheck.OPERATION)) {
             resource.partlyChecked();

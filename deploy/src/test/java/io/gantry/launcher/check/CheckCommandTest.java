@@ -130,7 +130,7 @@ class CheckCommandTest {
                         """
                 {"format_version": "1.2", "terraform_version": "1.9.0",
                  "prior_state": {"values": {"root_module": {"resources": [
-                   {"address": "data.aws_ami.a", "mode": "data", "type": "aws_ami"},
+                   {"address": "data.aws_eks_cluster.a", "mode": "data", "type": "aws_eks_cluster"},
                    {"address": "aws_sqs_queue.destroyed", "mode": "managed", "type": "aws_sqs_queue"}]}}},
                  "planned_values": {"root_module": {
                    "resources": [
@@ -146,7 +146,7 @@ class CheckCommandTest {
         assertThat(check("--json", plan)).isOne();
         assertThat(findings())
                 .containsExactly(
-                        "missing data.aws_ami.a",
+                        "missing data.aws_eks_cluster.a",
                         "runs aws_alb.a",
                         "missing module.m.aws_db_instance.a",
                         "runs module.m.late partly checked, since some values are known only at deployment",
@@ -177,11 +177,60 @@ class CheckCommandTest {
                         {"format_version": "1.2", "terraform_version": "1.9.0", "planned_values": {"root_module": {"resources": [
                           {"address": "zone", "mode": "managed", "type": "aws_route53_zone", "values": {"delegation_set_id": "N1"}},
                           {"address": "old", "mode": "managed", "type": "aws_eip", "values": {"id": "eipalloc-1", "public_ipv4_pool": "amazon"}},
-                          {"address": "vpc", "mode": "managed", "type": "aws_vpc", "values": {"instance_tenancy": "default", "ipv6_netmask_length": 0}}]}}}
+                          {"address": "vpc", "mode": "managed", "type": "aws_vpc", "values": {"cidr_block": "10.0.0.0/16", "instance_tenancy": "default", "ipv6_netmask_length": 0}}]}}}
                         """);
         assertThat(check("--json", plan)).isOne();
         assertThat(findings())
                 .containsExactly(
                         "missing zone DelegationSetId is not supported", "runs old", "runs vpc");
+    }
+
+    @Test
+    void aTemplateGetsTheValidationOfEveryServiceAndWhatBlocksComesFirst() throws IOException {
+        String template =
+                file(
+                        "stack.yaml",
+"""
+Parameters: {Outer: {Type: AWS::EC2::VPC::Id}}
+Resources:
+  Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
+  Flows: {Type: AWS::EC2::FlowLog, Properties: {ResourceId: !Ref Vpc, ResourceType: VPC, TrafficType: ALL}}
+  Subnet: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Vpc, CidrBlock: 10.9.0.0/24, AvailabilityZone: eu-west-1a}}
+  Acl: {Type: AWS::EC2::NetworkAcl, Properties: {VpcId: !Ref Outer}}
+  Deny: {Type: AWS::EC2::NetworkAclEntry, Properties: {NetworkAclId: !Ref Acl, RuleNumber: 1, Protocol: -1, RuleAction: deny, CidrBlock: 0.0.0.0/0}}
+  Inner: {Type: AWS::EC2::Subnet, Properties: {VpcId: !Ref Outer, CidrBlock: 10.9.0.0/24}}
+""");
+        assertThat(check(template)).isOne();
+        assertThat(output.toString())
+                .containsSubsequence(
+                        "missing  Subnet",
+                        "InvalidSubnet.Range",
+                        "missing  Deny",
+                        "stored   Flows",
+                        "1 partly checked",
+                        "4 run, 1 only stored, 2 missing.")
+                .doesNotContain("Vpc (");
+    }
+
+    @Test
+    void aPlanGetsTheArgumentsThatApplyTheRest() throws IOException {
+        String plan =
+                file(
+                        "plan.json",
+"""
+{"format_version": "1.2", "terraform_version": "1.9.0", "planned_values": {"root_module": {"resources": [
+  {"address": "aws_network_acl.a[\\"it's\\"]", "type": "aws_network_acl",
+   "values": {"ingress": [{"rule_no": 1, "action": "deny", "protocol": "-1", "cidr_block": "0.0.0.0/0"}]}},
+  {"address": "aws_lb_listener.a", "type": "aws_lb_listener",
+   "values": {"port": 80, "protocol": "HTTP", "default_action": [{"type": "authenticate-cognito"}]}},
+  {"address": "aws_ecr_repository.a", "type": "aws_ecr_repository", "values": {"name": "app"}}]}},
+ "resource_changes": [{"address": "aws_lb_listener.a", "change": {"after_unknown": {"load_balancer_arn": true}}}],
+ "configuration": {"root_module": {"resources": [{"address": "aws_lb_listener.a", "expressions": {"load_balancer_arn": {}}}]}}}
+""");
+        assertThat(check(plan)).isOne();
+        assertThat(output.toString())
+                .contains(
+                        "tofu apply '-exclude=aws_network_acl.a[\"it'\\''s\"]' '-exclude=aws_lb_listener.a'\n",
+                        "1 run, 0 only stored, 2 missing.");
     }
 }

@@ -91,7 +91,7 @@ final class Activities {
         for (Machine machine : after.machines()) {
             String phase =
                     switch (machine.phase()) {
-                        case JOINING -> "booting";
+                        case JOINING, AWAITING_CLUSTER -> "booting";
                         case IN_SERVICE -> "in service";
                         case TERMINATING ->
                                 phases.get(machine.id()) == Machine.Phase.LAUNCHING

@@ -62,6 +62,7 @@ public record ControlPlaneConfig(
         Iam iam,
         Timing scalingTiming,
         @Nullable String dnsDomain,
+        List<String> skippedTypes,
         Path rootCredentials,
         Duration stoppedTaskRetention,
         String nodeUrl,
@@ -255,6 +256,7 @@ public record ControlPlaneConfig(
                 settings.choice("IAM", Iam.class, Iam.LENIENT),
                 settings.choice("SCALING_TIMING", Timing.class, Timing.FAST),
                 dnsDomain(settings),
+                settings.list("SKIPPED_RESOURCE_TYPES", ControlPlaneConfig::resourceType),
                 settings.path("ROOT_CREDENTIALS", data.resolve("root-credentials")),
                 retention(settings),
                 settings.url("NODE_URL", self.url()),
@@ -311,6 +313,15 @@ public record ControlPlaneConfig(
     private static String member(String text) {
         Peer peer = Peer.parse("member=" + text);
         return peer.host() + ':' + peer.basePort();
+    }
+
+    private static String resourceType(String text) {
+        if (!text.matches("\\w+(::[\\w*@-]+){1,2}")) {
+            throw new IllegalArgumentException(
+                    "expected a type such as AWS::WAFv2::WebACL or AWS::CloudFront::*, not '%s'"
+                            .formatted(text));
+        }
+        return text;
     }
 
     private static @Nullable String dnsDomain(Settings settings) {

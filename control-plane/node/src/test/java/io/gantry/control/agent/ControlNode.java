@@ -102,7 +102,7 @@ final class ControlNode implements AutoCloseable {
                         auth,
                         ControlPlaneConfig.Iam.LENIENT,
                         Timing.FAST,
-                        null,
+                        null, List.of(),
                         key,
                         Duration.ofHours(1),
                         url.toString(),

@@ -173,6 +173,9 @@ public final class ResourceContract<C extends AwsClient> {
     void remove(Instance instance) {
         assertThat(delete).as("the delete call of %s", type).isNotNull();
         delete.accept(contract.client(), instance);
+        if (!waitingPeriod.isZero()) {
+            contract.node().time.advance(deletionTime);
+        }
         contract.node().time.skip(waitingPeriod);
         contract.advance(deletionTime);
     }

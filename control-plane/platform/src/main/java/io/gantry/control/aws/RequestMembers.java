@@ -119,7 +119,7 @@ public final class RequestMembers {
 
     /** The keys that a request lists for removal. */
     public static List<String> tagKeys(SdkPojo request) {
-        return texts(request, "TagKeys", "TagKeyList", "Tags");
+        return texts(request, "TagKeys", "TagKeyList", "Keys", "Tags");
     }
 
     /**

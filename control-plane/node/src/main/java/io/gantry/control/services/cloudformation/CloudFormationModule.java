@@ -11,6 +11,7 @@ import io.gantry.control.aws.core.Content;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.cloudformation.api.ChangeSetApi;
+import io.gantry.control.services.cloudformation.api.DriftApi;
 import io.gantry.control.services.cloudformation.api.ResourceReads;
 import io.gantry.control.services.cloudformation.api.StackReads;
 import io.gantry.control.services.cloudformation.api.StackWrites;
@@ -20,7 +21,7 @@ import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
 import io.gantry.control.services.cloudformation.provider.ResponseEndpoint;
 import io.gantry.control.services.cloudformation.provider.WebhookProviders;
-import io.gantry.control.services.cloudformation.types.ResourceTypes;
+import io.gantry.control.services.cloudformation.types.SkipRules;
 import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.s3.api.ObjectReader;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class CloudFormationModule implements ServiceModule {
     private final Authorizer authorizer;
     private final StackDocuments documents;
     private final WebhookProviders providers;
+    private final SkipRules skips;
 
     /**
      * Creates the service.
@@ -39,7 +41,12 @@ public final class CloudFormationModule implements ServiceModule {
      * @param url where the webhooks of custom resources reach the API port
      */
     public CloudFormationModule(
-            NodeContext node, Authorizer authorizer, HookTargets functions, String url) {
+            NodeContext node,
+            Authorizer authorizer,
+            HookTargets functions,
+            String url,
+            SkipRules skips) {
+        this.skips = skips;
         this.node = node;
         this.authorizer = authorizer;
         this.documents = new StackDocuments(node);
@@ -62,18 +69,22 @@ public final class CloudFormationModule implements ServiceModule {
                                                 "Gantry does not support %s.".formatted(path)));
         var templates =
                 new TemplateApi(
-                        documents, new ObjectReader(node, authorizer), providers::hasWebhook);
+                        documents,
+                        new ObjectReader(node, authorizer),
+                        providers::hasWebhook,
+                        skips);
         templates.declare(service);
         new StackWrites(documents, templates).declare(service);
         new StackReads(documents).declare(service);
         new ChangeSetApi(documents, templates).declare(service);
         ResourceReads.declare(service);
+        new DriftApi(documents).declare(service);
         return List.of(service);
     }
 
     @Override
     public List<Controller> controllers() {
-        return List.of(StackController.controller(node, documents, ResourceTypes::find, providers));
+        return List.of(StackController.controller(node, documents, skips, providers));
     }
 
     @Override

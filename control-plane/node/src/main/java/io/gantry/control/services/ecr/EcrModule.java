@@ -17,6 +17,7 @@ import io.gantry.control.services.ecr.api.RegistryApi;
 import io.gantry.control.services.ecr.api.RepositoryApi;
 import io.gantry.control.services.ecr.api.RepositoryPolicyApi;
 import io.gantry.control.services.ecr.controller.LifecycleLoop;
+import io.gantry.control.services.ecr.controller.PushedImageLoop;
 import io.gantry.control.services.ecr.core.EcrState;
 import io.gantry.control.services.ecr.registry.RegistryEndpoint;
 import io.gantry.control.services.ecr.store.RepositoryAccess;
@@ -57,7 +58,7 @@ public record EcrModule(
 
     @Override
     public List<Controller> controllers() {
-        return List.of(LifecycleLoop.of(node, targets));
+        return List.of(LifecycleLoop.of(node, targets), PushedImageLoop.of(node));
     }
 
     @Override

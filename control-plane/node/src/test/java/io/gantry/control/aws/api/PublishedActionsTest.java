@@ -80,6 +80,8 @@ final class PublishedActionsTest {
                         "elasticloadbalancing:RemoveTags",
                         // The data names a destination, which the request does not have.
                         "logs:DeleteDeliverySource",
+                        // AWS's own lists have the account "aws".
+                        "ec2:GetManagedPrefixListEntries",
                         // It also needs its connection, whose secret it can send to any address.
                         "events:UpdateApiDestination",
                         // Gantry also tags deployment configurations.
@@ -96,6 +98,7 @@ final class PublishedActionsTest {
                         "codedeploy:StopDeployment",
                         "elasticfilesystem:CreateFileSystem",
                         "kms:CreateKey",
+                        "resource-groups:CreateGroup",
                         "logs:DescribeLogGroups",
                         "servicediscovery:CreateHttpNamespace",
                         "servicediscovery:CreatePrivateDnsNamespace",

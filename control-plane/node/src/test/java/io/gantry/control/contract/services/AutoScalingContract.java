@@ -1,5 +1,6 @@
 package io.gantry.control.contract.services;
 
+import io.gantry.control.contract.Example;
 import io.gantry.control.contract.Instance;
 import io.gantry.control.contract.ResourceContract;
 import io.gantry.control.contract.ServiceContract;
@@ -17,6 +18,7 @@ import software.amazon.awssdk.services.autoscaling.model.Tag;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 
 final class AutoScalingContract extends ServiceContract<AutoScalingClient> {
     /** Its machines start and stop at once, and never register. */
@@ -73,13 +75,34 @@ final class AutoScalingContract extends ServiceContract<AutoScalingClient> {
                                                                             "auto-scaling-group",
                                                                             it.name())))
                                             .tags());
+    private final ResourceContract<AutoScalingClient> configuration =
+            resource(
+                            "autoscaling:launchConfiguration",
+                            n -> {
+                                String name = createConfiguration(client(), "configuration" + n);
+                                return new Instance(
+                                        name,
+                                        client().describeLaunchConfigurations(
+                                                        r -> r.launchConfigurationNames(name))
+                                                .launchConfigurations()
+                                                .getFirst()
+                                                .launchConfigurationARN());
+                            })
+                    .notFound("ValidationError")
+                    .quota("autoscaling.launchConfigurations", "LimitExceeded")
+                    .delete(
+                            (c, it) ->
+                                    c.deleteLaunchConfiguration(
+                                            r -> r.launchConfigurationName(it.name())));
     private String template;
 
     AutoScalingContract() {
         super("autoscaling", AutoScalingClient.class);
         machines(FakeProvider::new);
         prepare(this::createTemplate);
-        configure("Describe.*", e -> e.on("*").succeedsIfMissing());
+        automation();
+        configure("Describe.*", e -> e.on("*"));
+        configure("Describe(?!Lifecycle|LoadBalancer).*", Example::succeedsIfMissing);
         write(c -> c.createAutoScalingGroup(request("new").tags(tags(Tag::builder)).build()))
                 .creates(group, arn("autoScalingGroup:*:autoScalingGroupName/new"))
                 .needs("ec2:RunInstances", this::templateArn);
@@ -177,5 +200,91 @@ final class AutoScalingContract extends ServiceContract<AutoScalingClient> {
 
     private static Filter filter(String name, String value) {
         return Filter.builder().name(name).values(value).build();
+    }
+
+    private void automation() {
+        write(c -> createConfiguration(c, "new"))
+                .creates(configuration, arn("launchConfiguration:*:launchConfigurationName/new"));
+        read(c -> c.describeLaunchConfigurations())
+                .lists(configuration)
+                .otherFilter("LaunchConfigurationNames", List.of("other"));
+        write(this::putHook);
+        write(
+                c ->
+                        c.deleteLifecycleHook(
+                                r ->
+                                        r.autoScalingGroupName(putHook(client()))
+                                                .lifecycleHookName("drain")));
+        read(c -> c.describeLifecycleHooks(r -> r.autoScalingGroupName(putHook(client()))));
+        write(c -> putPolicy(c, "out"));
+        write(
+                c ->
+                        c.deletePolicy(
+                                r ->
+                                        r.autoScalingGroupName(putPolicy(client(), "out"))
+                                                .policyName("out")));
+        read(
+                c -> {
+                    putPolicy(client(), "first");
+                    c.describePolicies(r -> r.autoScalingGroupName(putPolicy(client(), "second")));
+                });
+        write(
+                c ->
+                        c.enableMetricsCollection(
+                                r -> r.autoScalingGroupName(group.name()).granularity("1Minute")));
+        write(c -> c.disableMetricsCollection(r -> r.autoScalingGroupName(group.name())));
+        write(this::attach);
+        write(
+                c ->
+                        c.detachLoadBalancerTargetGroups(
+                                r ->
+                                        r.autoScalingGroupName(attach(client()))
+                                                .targetGroupARNs(targetGroup("a"))));
+        read(
+                c ->
+                        c.describeLoadBalancerTargetGroups(
+                                r -> r.autoScalingGroupName(attach(client()))));
+    }
+
+    private static String createConfiguration(AutoScalingClient c, String name) {
+        c.createLaunchConfiguration(
+                r -> r.launchConfigurationName(name).imageId("ami-1").instanceType("t3.small"));
+        return name;
+    }
+
+    private String putHook(AutoScalingClient c) {
+        c.putLifecycleHook(
+                r ->
+                        r.autoScalingGroupName(group.name())
+                                .lifecycleHookName("drain")
+                                .lifecycleTransition("autoscaling:EC2_INSTANCE_TERMINATING"));
+        return group.name();
+    }
+
+    private String putPolicy(AutoScalingClient c, String name) {
+        c.putScalingPolicy(
+                r ->
+                        r.autoScalingGroupName(group.name())
+                                .policyName(name)
+                                .adjustmentType("ChangeInCapacity")
+                                .scalingAdjustment(1));
+        return group.name();
+    }
+
+    private String attach(AutoScalingClient c) {
+        c.attachLoadBalancerTargetGroups(
+                r ->
+                        r.autoScalingGroupName(group.name())
+                                .targetGroupARNs(targetGroup("a"), targetGroup("b")));
+        return group.name();
+    }
+
+    private String targetGroup(String name) {
+        String vpc = client(Ec2Client.class).describeVpcs().vpcs().getFirst().vpcId();
+        return client(ElasticLoadBalancingV2Client.class)
+                .createTargetGroup(r -> r.name(name).protocol("HTTP").port(80).vpcId(vpc))
+                .targetGroups()
+                .getFirst()
+                .targetGroupArn();
     }
 }

@@ -49,6 +49,30 @@ final class CloudFormationContract extends ServiceContract<CloudFormationClient>
 
     CloudFormationContract() {
         super("cloudformation", CloudFormationClient.class);
+        read(c -> c.detectStackDrift(r -> r.stackName(stack.name()).logicalResourceIds("None")));
+        exempt(
+                "read.unchanged|snapshot",
+                "DetectStackDrift",
+                "Its access level is Read, and it stores a new detection.");
+        read(c ->
+                        c.describeStackDriftDetectionStatus(
+                                r -> r.stackDriftDetectionId(detectDrift(client()))))
+                .on("*");
+        read(c -> {
+                    client().updateStack(
+                                    r ->
+                                            r.stackName(stack.name())
+                                                    .parameters(password)
+                                                    .templateBody(
+                                                            template(1)
+                                                                    .replace(
+                                                                            "Resources:",
+                                                                            "Resources:\n  Second: {Type: AWS::Logs::LogGroup}")));
+                    advance(DEPLOYMENT);
+                    detectDrift(client());
+                    c.describeStackResourceDrifts(r -> r.stackName(stack.name()));
+                })
+                .otherFilter("StackResourceDriftStatusFilters", List.of("DELETED"));
         prepare(stack::name);
         stacks();
         recovery();
@@ -225,5 +249,9 @@ final class CloudFormationContract extends ServiceContract<CloudFormationClient>
 
     private String serviceRole() {
         return role("cloudformation.amazonaws.com");
+    }
+
+    private String detectDrift(CloudFormationClient c) {
+        return c.detectStackDrift(r -> r.stackName(stack.name())).stackDriftDetectionId();
     }
 }

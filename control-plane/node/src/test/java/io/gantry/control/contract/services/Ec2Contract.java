@@ -4,10 +4,12 @@ import io.gantry.control.contract.Example;
 import io.gantry.control.contract.Instance;
 import io.gantry.control.contract.ResourceContract;
 import io.gantry.control.contract.ServiceContract;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.IpPermission;
@@ -178,16 +180,82 @@ final class Ec2Contract extends ServiceContract<Ec2Client> {
                     .quota("ec2.interfaces", "NetworkInterfaceLimitExceeded")
                     .delete((c, it) -> c.deleteNatGateway(r -> r.natGatewayId(natOf(it))));
 
+    private final ResourceContract<Ec2Client> egressGateway =
+            tagged(
+                            "egress-only-internet-gateway",
+                            _ ->
+                                    client().createEgressOnlyInternetGateway(
+                                                    r -> r.vpcId(vpc.name()))
+                                            .egressOnlyInternetGateway()
+                                            .egressOnlyInternetGatewayId())
+                    .notFound("InvalidGatewayID.NotFound")
+                    .quota("ec2.egressOnlyGateways", "EgressOnlyInternetGatewayLimitExceeded")
+                    .delete(
+                            (c, it) ->
+                                    c.deleteEgressOnlyInternetGateway(
+                                            r -> r.egressOnlyInternetGatewayId(it.name())));
+    private final ResourceContract<Ec2Client> peering =
+            tagged(
+                            "vpc-peering-connection",
+                            n ->
+                                    client().createVpcPeeringConnection(
+                                                    r -> r.vpcId(otherVpc(n)).peerVpcId(vpc.name()))
+                                            .vpcPeeringConnection()
+                                            .vpcPeeringConnectionId())
+                    .notFound("InvalidVpcPeeringConnectionID.NotFound")
+                    .quota("ec2.peerings", "VpcPeeringConnectionLimitExceeded")
+                    .delete(
+                            (c, it) ->
+                                    c.deleteVpcPeeringConnection(
+                                            r -> r.vpcPeeringConnectionId(it.name())));
+    private final ResourceContract<Ec2Client> flowLog =
+            tagged(
+                            "vpc-flow-log",
+                            _ ->
+                                    client().createFlowLogs(
+                                                    r ->
+                                                            r.resourceType("VPC")
+                                                                    .resourceIds(vpc.name()))
+                                            .flowLogIds()
+                                            .getFirst())
+                    .notFound("InvalidFlowLogId.NotFound")
+                    .quota("ec2.flowLogs", "FlowLogsLimitExceeded")
+                    .delete((c, it) -> c.deleteFlowLogs(r -> r.flowLogIds(it.name())));
+    private final ResourceContract<Ec2Client> keyPair =
+            tagged(
+                            "key-pair",
+                            n ->
+                                    client().createKeyPair(
+                                                    r -> r.keyName("key" + n).keyType("ed25519"))
+                                            .keyPairId())
+                    .notFound("InvalidKeyPair.NotFound")
+                    .quota("ec2.keyPairs", "KeyPairLimitExceeded")
+                    .delete((c, it) -> c.deleteKeyPair(r -> r.keyPairId(it.name())));
+    private final ResourceContract<Ec2Client> instance =
+            tagged(
+                            "instance",
+                            _ ->
+                                    client().runInstances(
+                                                    r -> r.imageId("ami-1").minCount(1).maxCount(1))
+                                            .instances()
+                                            .getFirst()
+                                            .instanceId())
+                    .notFound("InvalidInstanceID.NotFound")
+                    .quota("ec2.instances", "InstanceLimitExceeded")
+                    .deletionTakes(Duration.ofSeconds(5))
+                    .waitingPeriod(Duration.ofHours(2))
+                    .delete((c, it) -> c.terminateInstances(r -> r.instanceIds(it.name())));
+
     Ec2Contract() {
         super("ec2", Ec2Client.class);
         configure(
-                "Describe(?!VpcAttribute).*",
+                "Describe(?!(Vpc|Instance)Attribute).*",
                 e ->
                         e.on("*")
                                 .minPageSize(MIN_PAGE)
                                 .otherFilter("Filters?", List.of(filter("tag-key", "other"))));
         configure("DescribeAddressesAttribute", e -> e.otherFilter("Attribute", "domain-name"));
-        configure("DescribeTags|DeleteVpcEndpoints", Example::succeedsIfMissing);
+        configure("DescribeTags|DeleteVpcEndpoints|DeleteKeyPair", Example::succeedsIfMissing);
         configure("RevokeSecurityGroupIngress", e -> e.on(group::arn));
         configure("DeleteNatGateway", e -> e.target(nat));
         creations();
@@ -195,6 +263,9 @@ final class Ec2Contract extends ServiceContract<Ec2Client> {
         networks();
         routes();
         acls();
+        lookups();
+        vpcFeatures();
+        instances();
         rules();
         templates();
         write(c -> c.modifyVolume(r -> r.volumeId(volume.name()).size(2)));
@@ -311,7 +382,7 @@ final class Ec2Contract extends ServiceContract<Ec2Client> {
         read(c -> c.describePrefixLists());
         exempt(
                 "paging.rows",
-                "DescribePrefixLists",
+                "GetManagedPrefixListEntries",
                 "The rows are the address ranges of AWS's own services; no call creates one.");
         read(
                 c -> {
@@ -484,7 +555,8 @@ final class Ec2Contract extends ServiceContract<Ec2Client> {
                         "ec2:" + type,
                         n -> {
                             String id = create.apply(n);
-                            return new Instance(id, arn(type, id));
+                            return new Instance(
+                                    id, arn(type, type.equals("key-pair") ? "key" + n : id));
                         })
                 .tags(
                         (c, it, tags) ->
@@ -614,5 +686,127 @@ final class Ec2Contract extends ServiceContract<Ec2Client> {
         c.createLaunchTemplateVersion(
                 r -> r.launchTemplateId(template.name()).launchTemplateData(data()));
         return template.name();
+    }
+
+    private void lookups() {
+        read(c -> c.describeRegions());
+        read(c -> c.describeImages());
+        read(c -> c.describeVpnGateways());
+        read(c -> c.describeInstanceTypeOfferings(_ -> {}));
+        read(c -> c.describeManagedPrefixLists(_ -> {}));
+        read(c -> c.getManagedPrefixListEntries(r -> r.prefixListId("pl-12345678")))
+                .on("arn:aws:ec2:us-east-1:aws:prefix-list/pl-12345678")
+                .minPageSize(MIN_PAGE);
+    }
+
+    private void vpcFeatures() {
+        write(
+                        c ->
+                                c.createEgressOnlyInternetGateway(
+                                        r ->
+                                                r.vpcId(vpc.name())
+                                                        .tagSpecifications(
+                                                                tagsFor(
+                                                                        "egress-only-internet-gateway"))))
+                .creates(egressGateway, arn("egress-only-internet-gateway", "*"))
+                .needs("ec2:CreateEgressOnlyInternetGateway", vpc::arn);
+        read(c -> c.describeEgressOnlyInternetGateways()).lists(egressGateway);
+        write(this::associateIpv6);
+        write(c -> c.disassociateSubnetCidrBlock(r -> r.associationId(associateIpv6(client()))))
+                .target(subnet)
+                .notFound("InvalidSubnetCidrBlockAssociationID.NotFound");
+        write(
+                        c ->
+                                c.createFlowLogs(
+                                        r ->
+                                                r.resourceType("VPC")
+                                                        .resourceIds(vpc.name())
+                                                        .tagSpecifications(
+                                                                tagsFor("vpc-flow-log"))))
+                .creates(flowLog, arn("vpc-flow-log", "*"))
+                .needs("ec2:CreateFlowLogs", vpc::arn);
+        read(c -> c.describeFlowLogs()).lists(flowLog);
+        write(
+                        c ->
+                                c.createVpcPeeringConnection(
+                                        r ->
+                                                r.vpcId(vpc.name())
+                                                        .peerVpcId(otherVpc(99))
+                                                        .tagSpecifications(
+                                                                tagsFor("vpc-peering-connection"))))
+                .creates(peering, arn("vpc-peering-connection", "*"))
+                .needs("ec2:CreateVpcPeeringConnection", vpc::arn);
+        write(c -> c.acceptVpcPeeringConnection(r -> r.vpcPeeringConnectionId(peering.name())))
+                .on(peering::arn, vpc::arn);
+        write(
+                c ->
+                        c.modifyVpcPeeringConnectionOptions(
+                                r -> r.vpcPeeringConnectionId(peering.name())));
+        read(c -> c.describeVpcPeeringConnections()).lists(peering);
+    }
+
+    private void instances() {
+        write(
+                        c ->
+                                c.createKeyPair(
+                                        r ->
+                                                r.keyName("new")
+                                                        .keyType("ed25519")
+                                                        .tagSpecifications(tagsFor("key-pair"))))
+                .creates(keyPair, arn("key-pair", "new"))
+                .sensitive("KeyMaterial");
+        write(
+                        c ->
+                                c.importKeyPair(
+                                        r ->
+                                                r.keyName("new")
+                                                        .publicKeyMaterial(
+                                                                SdkBytes.fromUtf8String(
+                                                                        "ssh-rsa AAAAB3"))
+                                                        .tagSpecifications(tagsFor("key-pair"))))
+                .creates(keyPair, arn("key-pair", "new"));
+        exempt(
+                "retry.*",
+                "CreateKeyPair",
+                "It has no client token, and the private key is not stored.");
+        read(c -> c.describeKeyPairs()).lists(keyPair);
+        write(
+                        c ->
+                                c.runInstances(
+                                        r ->
+                                                r.imageId("ami-1")
+                                                        .minCount(1)
+                                                        .maxCount(1)
+                                                        .subnetId(subnet.name())
+                                                        .tagSpecifications(tagsFor("instance"))))
+                .creates(instance, arn("instance", "*"))
+                .needs("ec2:RunInstances", subnet::arn);
+        read(
+                c ->
+                        c.describeInstanceAttribute(
+                                r -> r.instanceId(instance.name()).attribute("userData")));
+        write(
+                c ->
+                        c.modifyInstanceAttribute(
+                                r ->
+                                        r.instanceId(instance.name())
+                                                .disableApiStop(v -> v.value(true))));
+        read(c -> c.describeInstanceCreditSpecifications()).lists(instance);
+    }
+
+    private String otherVpc(int n) {
+        return client().createVpc(r -> r.cidrBlock("172.20." + n + ".0/24")).vpc().vpcId();
+    }
+
+    private String associateIpv6(Ec2Client c) {
+        String range =
+                client().associateVpcCidrBlock(
+                                r -> r.vpcId(vpc.name()).amazonProvidedIpv6CidrBlock(true))
+                        .ipv6CidrBlockAssociation()
+                        .ipv6CidrBlock();
+        return c.associateSubnetCidrBlock(
+                        r -> r.subnetId(subnet.name()).ipv6CidrBlock(range.replace("/56", "/64")))
+                .ipv6CidrBlockAssociation()
+                .associationId();
     }
 }

@@ -2,23 +2,17 @@ package io.gantry.control.kernel.log;
 
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.state.Command;
-import io.gantry.control.kernel.state.Outcome;
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A log and a replica in one, which applies each command at once on the caller's thread. */
-public final class LocalLog implements CommandLog, Replica {
-    private final Clock clock;
-    private final List<Listener> listeners = new ArrayList<>();
+/** A log in memory, with faults. */
+public final class LocalLog extends MemoryLog {
     private final Queue<Command> before = new ArrayDeque<>();
-    private volatile State state;
+
     private volatile boolean available = true;
     private volatile boolean leading = true;
 
@@ -31,8 +25,7 @@ public final class LocalLog implements CommandLog, Replica {
 
     /** A log that goes on from a state. */
     public LocalLog(Clock clock, State state) {
-        this.clock = clock;
-        this.state = state;
+        super(clock, state);
     }
 
     /** Whether there is a quorum. */
@@ -57,42 +50,19 @@ public final class LocalLog implements CommandLog, Replica {
         }
         Command first = before.poll();
         if (first != null) {
-            apply(first);
+            var _ = apply(first);
         }
-        Outcome outcome = apply(command);
-        return CompletableFuture.completedFuture(new Committed(state.sequence(), outcome.reply()));
+        return apply(command);
     }
 
-    private Outcome apply(Command command) {
+    private CompletableFuture<Committed> apply(Command command) {
         observer.accept(command);
-        Outcome outcome = Transitions.apply(state, command, clock.nowMillis());
-        State before = state;
-        state = outcome.state();
-        listeners.forEach(each -> each.appliedEach(before, List.of(outcome.state())));
-        listeners.forEach(each -> each.applied(state, outcome.changes()));
-        return outcome;
+        return super.submit(command);
     }
 
     /** The ECS tables of the current state. */
     public ClusterState ecs() {
         return ClusterState.of(state());
-    }
-
-    @Override
-    public State state() {
-        return state;
-    }
-
-    @Override
-    public long appliedIndex() {
-        return state.sequence();
-    }
-
-    @Override
-    public CompletableFuture<Void> await(long index) {
-        return index <= appliedIndex()
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(new LogUnavailable("not applied: " + index));
     }
 
     @Override
@@ -103,17 +73,7 @@ public final class LocalLog implements CommandLog, Replica {
     }
 
     @Override
-    public synchronized void addListener(Listener listener) {
-        listeners.add(listener);
-    }
-
-    @Override
     public Role role() {
         return new Role(1, "local", leading);
-    }
-
-    @Override
-    public void addRoleListener(Consumer<Role> listener) {
-        listener.accept(role());
     }
 }

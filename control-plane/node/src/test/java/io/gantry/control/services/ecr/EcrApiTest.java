@@ -6,9 +6,16 @@ import static io.gantry.control.services.ecr.RegistryClient.manifest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.model.Resources;
+import io.gantry.common.model.WorkerId;
 import io.gantry.control.TestNode;
+import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecr.EcrClient;
@@ -320,5 +327,57 @@ final class EcrApiTest {
         events.removeTargets(r -> r.rule("nightly").ids("job"));
         node.time.advance(Duration.ofMinutes(3));
         assertThat(tags()).containsExactlyInAnyOrder("schedule", "universal", "latest");
+    }
+
+    @Test
+    void aPushEndsTheBackOffOfAServiceThatLacksTheImage() {
+        EcsClient ecs = node.client(EcsClient.builder());
+        ecs.createCluster();
+        node.settlesBeforeWaiting = true;
+        var worker = new WorkerId(1, 1);
+        node.submit(
+                new InstanceCommand.RegisterWorker(
+                        worker,
+                        false,
+                        "default",
+                        Map.of(),
+                        List.of(),
+                        new Resources(1024, 1024),
+                        List.of(),
+                        null,
+                        List.of()));
+        ecs.registerTaskDefinition(
+                r ->
+                        r.family("web")
+                                .containerDefinitions(
+                                        ContainerDefinition.builder()
+                                                .name("web")
+                                                .image(app.repositoryUri())
+                                                .memory(64)
+                                                .build()));
+        ecs.createService(r -> r.serviceName("web").taskDefinition("web").desiredCount(1));
+        Supplier<List<String>> tasksAfterASecond =
+                () -> {
+                    node.submit(
+                            new InstanceCommand.ConnectWorker(
+                                    worker, "n1", new Worker.AgentVersion(null, null, null)));
+                    node.time.advance(Duration.ofSeconds(1));
+                    return ecs.listTasks().taskArns();
+                };
+        for (int failures = 0, seconds = 0; failures < 8; seconds++) {
+            assertThat(seconds).isLessThan(7_200);
+            for (String task : tasksAfterASecond.get()) {
+                ecs.submitTaskStateChange(
+                        r ->
+                                r.task(task)
+                                        .status("STOPPED")
+                                        .reason("CannotPullContainerError: manifest unknown"));
+                failures++;
+            }
+        }
+        client.push("app", "other", "other");
+        assertThat(Stream.generate(tasksAfterASecond).limit(10)).allMatch(List::isEmpty);
+        client.push("app", "web", "latest");
+        assertThat(Stream.generate(tasksAfterASecond).limit(4).toList().getLast()).hasSize(1);
     }
 }

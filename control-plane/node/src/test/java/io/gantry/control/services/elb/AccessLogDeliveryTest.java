@@ -11,15 +11,21 @@ import io.gantry.control.TestUsers;
 import io.gantry.control.admin.WorkerKeyCalls;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.elb.core.BalancerConfigs;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.cloudwatchlogs.model.Delivery;
 import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent;
 import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerAttribute;
+import software.amazon.awssdk.services.s3.S3Client;
 
 final class AccessLogDeliveryTest {
     private final ElbFixture fixture = new ElbFixture();
@@ -239,5 +245,59 @@ final class AccessLogDeliveryTest {
                                                                 c.destinationResourceArn(
                                                                         prefix + "private"))));
         assertThat(groups(balancer)).containsExactly("g");
+    }
+
+    @Test
+    void eachLineReachesTheBucketOnce() throws IOException {
+        TestNode node = fixture.node;
+        node.settlesBeforeWaiting = true;
+        S3Client s3 = node.client(S3Client.builder().forcePathStyle(true));
+        var attributes =
+                Map.of("enabled", "true", "bucket", "logs", "prefix", "web").entrySet().stream()
+                        .map(
+                                each ->
+                                        LoadBalancerAttribute.builder()
+                                                .key("access_logs.s3." + each.getKey())
+                                                .value(each.getValue())
+                                                .build())
+                        .toList();
+        Runnable enable =
+                () ->
+                        fixture.elb.modifyLoadBalancerAttributes(
+                                r -> r.loadBalancerArn(balancer).attributes(attributes));
+        assertRejected("InvalidConfigurationRequest", "bucket 'logs'", enable::run);
+        s3.createBucket(r -> r.bucket("logs"));
+        enable.run();
+        String group = groups(balancer).getFirst();
+        String stream = balancer.replaceFirst(".*:loadbalancer/", "") + "/1";
+        logs.createLogStream(r -> r.logGroupName(group).logStreamName(stream));
+        long start = node.time.nowMillis();
+        // The second line arrives late, as after an outage.
+        for (int line : List.of(1, 2)) {
+            logs.putLogEvents(
+                    r ->
+                            r.logGroupName(group)
+                                    .logStreamName(stream)
+                                    .logEvents(
+                                            InputLogEvent.builder()
+                                                    .timestamp(start + line)
+                                                    .message("line " + line)
+                                                    .build()));
+            node.time.advance(Duration.ofMinutes(11));
+        }
+        var files = new ArrayList<String>();
+        for (var object :
+                s3.listObjectsV2(
+                                r ->
+                                        r.bucket("logs")
+                                                .prefix(
+                                                        "web/AWSLogs/123456789012/elasticloadbalancing/us-east-1/2027/01/15/"))
+                        .contents()) {
+            try (var in =
+                    new GZIPInputStream(s3.getObject(r -> r.bucket("logs").key(object.key())))) {
+                files.add(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        assertThat(files).containsExactlyInAnyOrder("line 1\n", "line 2\n");
     }
 }

@@ -58,7 +58,8 @@ public record TagCalls<M>(
                                 "Tags",
                                 "TagKeys",
                                 "TagKeyList",
-                                "RemoveTagKeys"));
+                                "RemoveTagKeys",
+                                "Keys"));
     }
 
     public SdkPojo tagRequest(Scope scope, String arn, Map<String, String> tags) {

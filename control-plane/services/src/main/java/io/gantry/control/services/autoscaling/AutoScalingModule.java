@@ -8,22 +8,33 @@ import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.autoscaling.api.GroupPolicies;
 import io.gantry.control.services.autoscaling.api.GroupReads;
 import io.gantry.control.services.autoscaling.api.GroupTags;
 import io.gantry.control.services.autoscaling.api.GroupWrites;
 import io.gantry.control.services.autoscaling.api.Groups;
+import io.gantry.control.services.autoscaling.api.LaunchConfigurations;
+import io.gantry.control.services.autoscaling.api.LifecycleHooks;
 import io.gantry.control.services.autoscaling.api.MachineWrites;
+import io.gantry.control.services.autoscaling.api.TargetGroupAttachments;
 import io.gantry.control.services.autoscaling.controller.GroupController;
+import io.gantry.control.services.autoscaling.controller.InstanceController;
 import io.gantry.control.services.autoscaling.controller.MachineProvider;
+import io.gantry.control.services.autoscaling.controller.PolicyController;
+import io.gantry.control.services.autoscaling.controller.TargetController;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.MachineStatus;
+import io.gantry.control.services.elb.api.PublishedPorts;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Serves EC2 Auto Scaling. */
 public record AutoScalingModule(
-        NodeContext node, MachineProvider provider, MachineStatus.Source statuses)
+        NodeContext node,
+        MachineProvider provider,
+        MachineStatus.Source statuses,
+        PublishedPorts ports)
         implements ServiceModule {
     private static final Headroom.Kind MACHINES =
             new Headroom.Kind(
@@ -44,6 +55,10 @@ public record AutoScalingModule(
         GroupReads.declare(service);
         GroupTags.declare(service);
         MachineWrites.declare(service);
+        LaunchConfigurations.declare(service);
+        LifecycleHooks.declare(service);
+        GroupPolicies.declare(service);
+        TargetGroupAttachments.declare(service);
         return List.of(service);
     }
 
@@ -58,6 +73,9 @@ public record AutoScalingModule(
     @Override
     public List<Controller> controllers() {
         return List.of(
+                InstanceController.loop(node),
+                PolicyController.loop(node),
+                TargetController.loop(node, ports),
                 new RegionLoop(
                         node,
                         new RegionLoop.Job(

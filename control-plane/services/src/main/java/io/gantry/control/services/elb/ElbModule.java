@@ -4,7 +4,9 @@ import io.gantry.control.aws.Headroom;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
+import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.elb.api.AccessLogExport;
 import io.gantry.control.services.elb.api.ElbOperations;
 import io.gantry.control.services.elb.api.PublishedPorts;
 import io.gantry.control.services.elb.core.BalancerAddresses;
@@ -32,5 +34,10 @@ public record ElbModule(NodeContext node, PublishedPorts ports, @Nullable String
         long capacity = BalancerAddresses.capacity(root);
         return Stream.of(
                 Headroom.ofLimit(ADDRESSES, "", BalancerAddresses.countUsed(root), capacity));
+    }
+
+    @Override
+    public List<Controller> controllers() {
+        return List.of(AccessLogExport.loop(node));
     }
 }

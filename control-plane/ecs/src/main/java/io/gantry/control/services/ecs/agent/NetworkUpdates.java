@@ -8,6 +8,7 @@ import io.gantry.common.traffic.BalancerNode;
 import io.gantry.common.traffic.ServiceConnectNamespace;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.acm.CertificateKeys;
+import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectNamespaces;
@@ -18,8 +19,10 @@ import io.gantry.control.services.elb.core.BalancerNodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -141,6 +144,7 @@ final class NetworkUpdates {
                 networks.add(vpc);
             }
         }
+        seen.forEach(state -> addPeers(installation, state.state(), root, networks));
         networks.replaceAll(vpc -> BalancerRoutes.addTo(root, vpc));
         var serviceConnect = new ArrayList<ServiceConnectNamespace>();
         for (ClusterState state : seen) {
@@ -159,6 +163,29 @@ final class NetworkUpdates {
         sentNodes = balancers.nodes();
         return new AcsMessage.GantryNetworkMessage(
                 networks, sentNodes, dns, serviceConnect, root.sequence());
+    }
+
+    /** Adds the peers of those networks that are in a region. */
+    private static void addPeers(
+            State installation, State region, State own, List<VpcNetwork> networks) {
+        Set<String> present = networks.stream().map(VpcNetwork::id).collect(Collectors.toSet());
+        networks.addAll(
+                networks.stream()
+                        .flatMap(vpc -> vpc.peerings().stream())
+                        .map(VpcNetwork.Peering::vpcId)
+                        .distinct()
+                        .filter(
+                                id ->
+                                        !present.contains(id)
+                                                && Ec2State.VPCS.find(region, id) != null)
+                        .map(
+                                id ->
+                                        TunnelKeys.addTo(
+                                                        installation,
+                                                        region,
+                                                        TaskInterfaces.network(region, id))
+                                                .withForeign(isForeign(region, own)))
+                        .toList());
     }
 
     /** Whether a region is of another account than the worker's own. */

@@ -9,6 +9,7 @@ import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.autoscaling.controller.MachineSpecs;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
+import io.gantry.control.services.autoscaling.core.MachineSpec;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.ecs.core.scaling.GroupScaler;
 import io.gantry.control.services.ecs.core.scaling.GroupWorkers;
@@ -18,10 +19,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ManagedScalingStatus;
 
 /** Reconciles the Auto Scaling groups of one account and region with their capacity providers. */
 public final class ManagedScalingStep implements RegionLoop.Step {
+    /**
+     * The machines of a group whose template has become invalid, so that its failed launch says
+     * why.
+     */
+    private static final Resources UNLIMITED = new Resources(Integer.MAX_VALUE, Integer.MAX_VALUE);
+
     /** By group. A new leader starts without it, which only delays a scale-in. */
     private Map<String, Long> surplusSince = Map.of();
 
@@ -51,12 +59,14 @@ public final class ManagedScalingStep implements RegionLoop.Step {
                             != ManagedScalingStatus.ENABLED) {
                 continue;
             }
+            MachineSpec next = nextSpec(scope.state(), row.model());
             GroupScaler.Decision decision =
                     new GroupScaler(
                                     members,
                                     provider.name(),
                                     provider.spec().autoScalingGroupProvider(),
-                                    nextSize(scope.state(), row.model()),
+                                    next == null ? UNLIMITED : next.size(),
+                                    next == null ? 1 : row.model().weightOf(next),
                                     now)
                             .decide(surplusSince.get(row.id()));
             if (decision.surplusSinceMillis() != null) {
@@ -73,15 +83,11 @@ public final class ManagedScalingStep implements RegionLoop.Step {
                         .toArray(CompletableFuture<?>[]::new));
     }
 
-    /**
-     * A group whose template has become invalid is taken to have unlimited machines, so that its
-     * failed launch says why.
-     */
-    private static Resources nextSize(State state, StoredGroup group) {
+    private static @Nullable MachineSpec nextSpec(State state, StoredGroup group) {
         try {
-            return MachineSpecs.next(state, group).size();
+            return MachineSpecs.next(state, group);
         } catch (IllegalArgumentException invalidTemplate) {
-            return new Resources(Integer.MAX_VALUE, Integer.MAX_VALUE);
+            return null;
         }
     }
 }

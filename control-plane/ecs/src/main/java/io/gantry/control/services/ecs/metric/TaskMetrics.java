@@ -9,6 +9,7 @@ import io.gantry.common.time.Timers;
 import io.gantry.control.aws.metric.Intervals;
 import io.gantry.control.aws.metric.NodeMetrics;
 import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.services.autoscaling.core.Machine;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -31,6 +32,8 @@ import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
  */
 public final class TaskMetrics {
     private static final Metric CPU = percent("CPUUtilization");
+    private static final Metric GROUP_CPU =
+            new Metric("AWS/EC2", "CPUUtilization", StandardUnit.PERCENT);
     private static final Metric MEMORY = percent("MemoryUtilization");
     private static final Metric CPU_RESERVATION = percent("CPUReservation");
     private static final Metric MEMORY_RESERVATION = percent("MemoryReservation");
@@ -121,6 +124,16 @@ public final class TaskMetrics {
         if (lastFrame) {
             report.open = false;
             report.complete = report.tasks;
+            String group = worker.attributes().get(Machine.GROUP_ATTRIBUTE);
+            if (group != null) {
+                add(
+                        report,
+                        new Scope(region, List.of("AutoScalingGroupName", group)),
+                        GROUP_CPU,
+                        report.tasks.stream().mapToDouble(TaskUsage::cpuUnits).sum(),
+                        worker.total().cpuUnits(),
+                        1);
+            }
             if (!unused || !report.tasks.isEmpty()) {
                 recordInstance(report, Scope.of(region, worker.cluster()), worker);
             }

@@ -21,7 +21,7 @@ import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.elb.core.BalancerNodes;
-import io.gantry.control.services.logs.core.Deliveries;
+import io.gantry.control.services.elb.core.S3AccessLogs;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -281,7 +281,7 @@ record WorkerScope(State root, WorkerKey key, String region) {
                                                 && stream.startsWith(
                                                         AccessLogs.streamPrefix(
                                                                 placement.balancerArn()))
-                                                && Deliveries.logGroups(
+                                                && S3AccessLogs.logGroups(
                                                                 root.in(placement.region()),
                                                                 placement.balancerArn())
                                                         .contains(group));

@@ -10,6 +10,7 @@ import io.gantry.control.services.cloudformation.deployment.StackCalls;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
 import io.gantry.control.services.cloudformation.deployment.StackLookups;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
+import io.gantry.control.services.cloudformation.resource.SkippedResource;
 import io.gantry.control.services.cloudformation.template.BoundTemplate;
 import io.gantry.control.services.cloudformation.template.Lookups;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
@@ -82,7 +83,12 @@ final class ChangePreview {
         for (BoundTemplate.Resource resource : proposal.template().resources().values()) {
             String id = resource.logicalId();
             PhysicalResource current = StackLookups.current(state, stack, id);
-            if (current == null || current.applied() == null) {
+            boolean skipped =
+                    current != null && documents.attributes(current).has(SkippedResource.REASON);
+            if (skipped && proposal.skipped().contains(id)) {
+                continue;
+            }
+            if (current == null || current.applied() == null || skipped) {
                 changes.put(id, new Planned("Add", id, resource.type(), null, List.of(), false));
                 continue;
             }
@@ -129,7 +135,7 @@ final class ChangePreview {
         ObjectNode written = proposal.template().properties(resource.logicalId(), lookups);
         var names = new TreeSet<>(ResourceInput.differences(before.written(), written));
         written.propertyStream()
-                .filter(each -> hasUnknown(each.getValue()))
+                .filter(each -> Lookups.hasUnknown(each.getValue()))
                 .forEach(each -> names.add(each.getKey()));
         if (names.isEmpty() && ResourceInput.readsParameterStore(written)) {
             names.addAll(
@@ -144,15 +150,11 @@ final class ChangePreview {
                                 new Detail(
                                         name,
                                         handler.isReplacedBy(name, before.written(), written),
-                                        hasUnknown(written.path(name)))));
+                                        Lookups.hasUnknown(written.path(name)))));
         if (handler.hasTags() && !before.tags().equals(proposal.tags())) {
             details.add(new Detail(null, false, false));
         }
         return details;
-    }
-
-    private static boolean hasUnknown(JsonNode value) {
-        return value.isNull() || value.valueStream().anyMatch(ChangePreview::hasUnknown);
     }
 
     /** An update of a nested stack or custom resource may change any of its attributes. */
@@ -166,6 +168,9 @@ final class ChangePreview {
         public @Nullable JsonNode attribute(String logicalId, String name) {
             Planned change = changes.get(logicalId);
             boolean unknown =
+                    name.equals("Ipv6CidrBlocks")
+                            && String.valueOf(deployed.attribute(logicalId, name)).equals("[]");
+            unknown |=
                     change != null
                             && (change.type().matches("Custom::.*|AWS::CloudFormation::.*")
                                     || change.details().stream()
@@ -176,6 +181,11 @@ final class ChangePreview {
         @Override
         public String importValue(String exportName) {
             return deployed.importValue(exportName);
+        }
+
+        @Override
+        public String stackOutput(String stackName, String outputName, String region) {
+            return deployed.stackOutput(stackName, outputName, region);
         }
 
         @Override

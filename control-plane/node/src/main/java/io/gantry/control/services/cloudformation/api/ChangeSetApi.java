@@ -37,6 +37,7 @@ import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.template.TemplateException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -73,8 +74,7 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
 
     public void declare(ServiceApi service) {
         Proposal.declare(service.write(CreateChangeSetRequest.class, validating(this::create)))
-                .rejects("DeploymentMode", "ResourcesToImport")
-                .restricts("ChangeSetType", "CREATE and UPDATE")
+                .rejects("DeploymentMode")
                 // The CDK bootstraps with ImportExistingResources. A name that is taken still
                 // fails.
                 .withoutEffect("ImportExistingResources", "IncludeNestedStacks");
@@ -156,6 +156,9 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
         } catch (TemplateException | ResourceException invalid) {
             throw Proposal.masked(invalid, proposal.parameters());
         }
+        if (request.changeSetType() == ChangeSetType.IMPORT) {
+            changes = Imports.plan(context, request, proposal, calls, changes);
+        }
         var row =
                 new ChangeSetRow(
                         StackRow.keyOf(header.id()),
@@ -197,7 +200,12 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
 
     private static void validateType(CreateChangeSetRequest request, @Nullable StackRow stack) {
         StackOperation.FailureMode onFailure = failureMode(request.onStackFailureAsString());
-        if (request.changeSetType() == ChangeSetType.CREATE) {
+        boolean imports = request.changeSetType() == ChangeSetType.IMPORT;
+        require(
+                imports || request.resourcesToImport().isEmpty(),
+                "ResourcesToImport needs the ChangeSetType IMPORT.");
+        if (request.changeSetType() == ChangeSetType.CREATE
+                || (imports && (stack == null || stack.status() == Status.REVIEW_IN_PROGRESS))) {
             require(
                     stack == null || stack.status() == Status.REVIEW_IN_PROGRESS,
                     "Stack [%s] already exists and cannot be created again with the changeSet [%s]."
@@ -205,8 +213,8 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
             return;
         }
         require(
-                request.changeSetType() == null || request.changeSetType() == ChangeSetType.UPDATE,
-                "Gantry supports the ChangeSetType CREATE and UPDATE.");
+                request.changeSetType() != ChangeSetType.UNKNOWN_TO_SDK_VERSION,
+                "ChangeSetType must be CREATE, UPDATE or IMPORT.");
         require(
                 onFailure != StackOperation.FailureMode.DELETE,
                 "OnStackFailure can be DELETE only if ChangeSetType is CREATE.");
@@ -238,13 +246,16 @@ public record ChangeSetApi(StackDocuments documents, TemplateApi templates) {
                             stack.header(),
                             revision.notificationArns(),
                             documents.readList(revision.parameters(), ParameterValue.class));
+            Map<String, String> imported =
+                    Imports.of(documents.readList(row.changes(), Planned.class));
+            StackOperation operation = operation(context, request, stack, row);
             context.commit(
                     new StackCommands.Deploy(
                             stack.key(),
                             stack.progress().version(),
                             revision,
-                            Proposal.declarations(template),
-                            operation(context, request, stack, row)));
+                            Proposal.declarations(template, imported),
+                            imported.isEmpty() ? operation : operation.importing()));
         }
         return ExecuteChangeSetResponse.builder().build();
     }

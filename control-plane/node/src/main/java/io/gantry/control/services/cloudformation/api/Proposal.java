@@ -24,12 +24,14 @@ import io.gantry.control.services.cloudformation.resource.ResourceException;
 import io.gantry.control.services.cloudformation.template.BoundTemplate;
 import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.template.TemplateException;
+import io.gantry.control.services.cloudformation.template.Transforms;
 import io.gantry.control.services.cloudformation.types.FunctionSupport;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.core.util.SdkAutoConstructList;
@@ -42,7 +44,8 @@ record Proposal(
         List<ParameterValue> parameters,
         Map<String, String> tags,
         List<String> capabilities,
-        List<String> notificationArns) {
+        List<String> notificationArns,
+        Set<String> skipped) {
     private static final TagRules TAGS =
             new TagRules("cloudformation:UpdateStack", StackRequests.INVALID);
 
@@ -83,10 +86,18 @@ record Proposal(
                         ? RequestMembers.texts(request, "NotificationARNs")
                         : previous.notificationArns();
         BoundTemplate bound;
+        Set<String> skipped;
         try {
             bound = ParameterValue.bind(template, stack, topics, parameters);
-            bound.validate(ResourceTypes::find);
-            FunctionSupport.validate(bound, templates.hasWebhook());
+            skipped = templates.skips().of(bound).keySet();
+            bound.validate(
+                    ResourceTypes::find,
+                    skipped,
+                    new StackLookups(context.state(), templates.documents(), calls, _ -> null));
+            if (previous != null) {
+                Transforms.validateUpdate(template);
+            }
+            FunctionSupport.validate(bound, skipped, templates.hasWebhook());
         } catch (TemplateException | ResourceException invalid) {
             throw masked(invalid, parameters);
         }
@@ -95,7 +106,7 @@ record Proposal(
                 parent != null && parent.revision() != null
                         ? parent.revision().capabilities()
                         : RequestMembers.texts(request, "Capabilities");
-        RequiredCapability.of(template).validate(capabilities);
+        RequiredCapability.of(bound.template()).validate(capabilities);
         var proposal =
                 new Proposal(
                         body,
@@ -103,7 +114,8 @@ record Proposal(
                         parameters,
                         readTags(request, previous == null ? Map.of() : previous.tags()),
                         capabilities,
-                        topics);
+                        topics,
+                        skipped);
         proposal.validate(context.state(), StackRow.keyOf(stack.id()));
         return proposal;
     }
@@ -184,6 +196,11 @@ record Proposal(
     }
 
     static List<Declaration> declarations(BoundTemplate template) {
+        return declarations(template, Map.of());
+    }
+
+    /** The same with the physical ids of imported resources, by logical id. */
+    static List<Declaration> declarations(BoundTemplate template, Map<String, String> imported) {
         return template.resources().values().stream()
                 .map(
                         each ->
@@ -192,7 +209,8 @@ record Proposal(
                                         each.type(),
                                         List.copyOf(each.dependencies()),
                                         retention(each, each.deletionPolicy()),
-                                        retention(each, each.updateReplacePolicy())))
+                                        retention(each, each.updateReplacePolicy()),
+                                        imported.get(each.logicalId())))
                 .toList();
     }
 
@@ -202,10 +220,14 @@ record Proposal(
             case DELETE -> Retention.DELETE;
             case RETAIN -> Retention.RETAIN;
             case RETAIN_EXCEPT_ON_CREATE -> Retention.RETAIN_EXCEPT_ON_CREATE;
-            case SNAPSHOT ->
-                    throw invalid(
-                            "Gantry does not support the policy Snapshot of the resource %s. Use Retain or Delete."
-                                    .formatted(resource.logicalId()));
+            case SNAPSHOT -> {
+                // A resource of an unknown type is skipped.
+                require(
+                        ResourceTypes.find(resource.type()) == null,
+                        "Gantry does not support the policy Snapshot of the resource %s. Use Retain or Delete."
+                                .formatted(resource.logicalId()));
+                yield Retention.DELETE;
+            }
         };
     }
 
@@ -219,8 +241,8 @@ record Proposal(
                 && parameters.equals(
                         documents.readList(deployed.parameters(), ParameterValue.class))
                 && template.template()
-                        .json()
-                        .equals(Template.parse(documents.readText(deployed.template())).json());
+                        .source()
+                        .equals(Template.parse(documents.readText(deployed.template())).source());
     }
 
     Revision store(StackDocuments documents) {

@@ -13,6 +13,7 @@ import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.SdkTags;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.cloudformation.core.DriftReport;
 import io.gantry.control.services.cloudformation.core.Exports;
 import io.gantry.control.services.cloudformation.core.Revision;
 import io.gantry.control.services.cloudformation.core.StackOperation;
@@ -39,6 +40,7 @@ import software.amazon.awssdk.services.cloudformation.model.ListStacksResponse;
 import software.amazon.awssdk.services.cloudformation.model.Output;
 import software.amazon.awssdk.services.cloudformation.model.Parameter;
 import software.amazon.awssdk.services.cloudformation.model.Stack;
+import software.amazon.awssdk.services.cloudformation.model.StackDriftInformation;
 import software.amazon.awssdk.services.cloudformation.model.StackDriftStatus;
 import software.amazon.awssdk.services.cloudformation.model.StackSummary;
 import software.amazon.awssdk.services.cloudformation.model.Tag;
@@ -75,7 +77,14 @@ public record StackReads(StackDocuments documents) {
                                         .filter(stack -> stack.status() != Status.DELETE_COMPLETE),
                         StackRow::key);
         return DescribeStacksResponse.builder()
-                .stacks(page.map(stack -> model(stack, request.stackName() != null)))
+                .stacks(
+                        page.map(
+                                stack ->
+                                        model(stack, request.stackName() != null)
+                                                .copy(
+                                                        each ->
+                                                                each.driftInformation(
+                                                                        drift(state, stack)))))
                 .nextToken(page.nextToken())
                 .build();
     }
@@ -105,8 +114,6 @@ public record StackReads(StackDocuments documents) {
                                         == StackOperation.FailureMode.DO_NOTHING)
                         .timeoutInMinutes(stack.operation().timeoutMinutes())
                         .enableTerminationProtection(stack.terminationProtection())
-                        .driftInformation(
-                                drift -> drift.stackDriftStatus(StackDriftStatus.NOT_CHECKED))
                         .tags(List.of())
                         .notificationARNs(List.of());
         Revision revision = stack.revision();
@@ -195,7 +202,7 @@ public record StackReads(StackDocuments documents) {
                 .stackName(stack.name())
                 .templateDescription(
                         stack.revision() == null ? null : stack.revision().description())
-                .stackStatus((deleting ? Status.DELETE_IN_PROGRESS : stack.status()).name())
+                .stackStatus(deleting ? Status.DELETE_IN_PROGRESS.name() : stack.statusName())
                 .stackStatusReason(progress.reason())
                 .creationTime(Instant.ofEpochMilli(stack.header().createdAtMillis()))
                 .lastUpdatedTime(
@@ -229,6 +236,15 @@ public record StackReads(StackDocuments documents) {
                                                         OutputValue.exported(
                                                                 state, documents, each.name()))
                                                 .build()))
+                .build();
+    }
+
+    private static StackDriftInformation drift(State state, StackRow stack) {
+        var row = DriftReport.TYPE.find(state, stack.key());
+        return StackDriftInformation.builder()
+                .stackDriftStatus(row == null ? StackDriftStatus.NOT_CHECKED : row.model().status())
+                .lastCheckTimestamp(
+                        row == null ? null : Instant.ofEpochMilli(row.model().atMillis()))
                 .build();
     }
 }

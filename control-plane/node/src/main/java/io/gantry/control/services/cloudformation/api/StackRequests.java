@@ -145,7 +145,8 @@ final class StackRequests {
                         : null,
                 isSet(request, "RetainExceptOnCreate"),
                 RequestMembers.texts(request, "RetainResources", "ResourcesToSkip"),
-                changeSet == null ? null : changeSet.id());
+                changeSet == null ? null : changeSet.id(),
+                false);
     }
 
     static FailureMode failureMode(@Nullable String text) {

@@ -17,6 +17,8 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.cloudformation.core.Revision;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
 import io.gantry.control.services.cloudformation.template.Template;
+import io.gantry.control.services.cloudformation.template.Transforms;
+import io.gantry.control.services.cloudformation.types.SkipRules;
 import io.gantry.control.services.s3.api.ObjectReader;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -41,7 +43,10 @@ import software.amazon.awssdk.services.cloudformation.model.ValidateTemplateResp
 
 /** Finds the template of a request, and serves the operations that describe templates. */
 public record TemplateApi(
-        StackDocuments documents, ObjectReader objects, Predicate<String> hasWebhook) {
+        StackDocuments documents,
+        ObjectReader objects,
+        Predicate<String> hasWebhook,
+        SkipRules skips) {
     private static final Pattern VIRTUAL_HOST =
             Pattern.compile("(.{1,255})\\.s3([.-][a-z0-9.-]+)?\\.amazonaws\\.com");
 
@@ -151,6 +156,7 @@ public record TemplateApi(
         return GetTemplateSummaryResponse.builder()
                 .description(template.description())
                 .version("2010-09-09")
+                .resourceIdentifierSummaries(Imports.summaries(template))
                 .metadata(
                         template.json().has("Metadata")
                                 ? template.json().get("Metadata").toString()
@@ -162,6 +168,7 @@ public record TemplateApi(
                                 .toList())
                 .capabilitiesWithStrings(needed.names())
                 .capabilitiesReason(needed.reason())
+                .declaredTransforms(Transforms.of(template.source()))
                 .parameters(
                         template.parameters().values().stream()
                                 .map(
@@ -193,6 +200,7 @@ public record TemplateApi(
                 .description(template.description())
                 .capabilitiesWithStrings(needed.names())
                 .capabilitiesReason(needed.reason())
+                .declaredTransforms(Transforms.of(template.source()))
                 .parameters(
                         template.parameters().values().stream()
                                 .map(

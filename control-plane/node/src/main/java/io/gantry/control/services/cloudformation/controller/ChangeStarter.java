@@ -13,6 +13,8 @@ import io.gantry.control.services.cloudformation.deployment.StackLookups;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
+import io.gantry.control.services.cloudformation.resource.SkippedResource;
+import io.gantry.control.services.cloudformation.types.ResourceReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,11 +43,24 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
             return next.beginDiscard(token);
         }
         String type = Objects.requireNonNull(row.declaration()).type();
+        ResourceInput stored = current == null ? null : read(current.properties());
+        ResourceInput before = stored == null || stored.skipReason() != null ? null : stored;
+        String skipReason = run.skipReason(row.logicalId());
+        // A resource that exists is never skipped, as that would delete it.
+        if (skipReason != null && before == null) {
+            ObjectNode marker = SkippedResource.properties(skipReason);
+            return current != null
+                    ? next.unchanged()
+                    : next.beginCreate(
+                            token,
+                            run.documents()
+                                    .write(new ResourceInput(marker, marker, Map.of(), List.of())));
+        }
         ResourceHandler handler = run.handler(type);
         StackLookups lookups = run.lookups();
         ObjectNode written = run.template().properties(row.logicalId(), lookups);
         Map<String, String> tags = handler.hasTags() ? run.revision().tags() : Map.of();
-        ResourceInput before = current == null ? null : read(current.properties());
+
         // The template of a nested stack can change under the same URL.
         boolean same =
                 current != null
@@ -67,6 +82,21 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
         if (!problems.isEmpty()) {
             throw new ResourceException(
                     run.mask(input.secrets()).apply(String.join(" ", problems)));
+        }
+        String importedId = Objects.requireNonNull(row.declaration()).importedId();
+        if (current == null && importedId != null) {
+            var found =
+                    Objects.requireNonNull(ResourceReader.find(type))
+                            .read(run.calls()::read, run.region().region(), importedId);
+            if (found == null) {
+                throw new ResourceException(
+                        "The resource %s does not exist.".formatted(importedId));
+            }
+            return next.imported(
+                    token,
+                    importedId,
+                    run.documents().writeAttributes(found.attributes()),
+                    run.documents().write(input));
         }
         if (current == null || before == null) {
             return next.beginCreate(token, run.documents().write(input));

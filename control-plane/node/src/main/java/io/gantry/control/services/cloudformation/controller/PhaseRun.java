@@ -25,12 +25,14 @@ import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.template.BoundTemplate;
 import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.template.TemplateException;
+import io.gantry.control.services.cloudformation.types.ResourceTypes;
+import io.gantry.control.services.cloudformation.types.SkipRules;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,24 +46,25 @@ final class PhaseRun {
     private final NodeContext node;
     private final AccountRegion region;
     private final StackDocuments documents;
-    private final Function<String, @Nullable ResourceHandler> types;
+    private final SkipRules skips;
     private final WebhookProviders providers;
     private final StackRow stack;
     private final BooleanSupplier leading;
     private @Nullable BoundTemplate template;
+    private @Nullable Map<String, String> skipReasons;
 
     PhaseRun(
             NodeContext node,
             AccountRegion region,
             StackDocuments documents,
-            Function<String, @Nullable ResourceHandler> types,
+            SkipRules skips,
             WebhookProviders providers,
             StackRow stack,
             BooleanSupplier leading) {
         this.node = node;
         this.region = region;
         this.documents = documents;
-        this.types = types;
+        this.skips = skips;
         this.providers = providers;
         this.stack = stack;
         this.leading = leading;
@@ -108,8 +111,16 @@ final class PhaseRun {
         return template;
     }
 
+    /** Why a resource of the template is not to be created; null if it is. */
+    synchronized @Nullable String skipReason(String logicalId) {
+        if (skipReasons == null) {
+            skipReasons = skips.of(template());
+        }
+        return skipReasons.get(logicalId);
+    }
+
     ResourceHandler handler(String type) {
-        ResourceHandler handler = types.apply(type);
+        ResourceHandler handler = ResourceTypes.find(type);
         if (handler == null) {
             throw new ResourceException(
                     "This version of Gantry does not have the resource type %s.".formatted(type));

@@ -14,12 +14,15 @@ import io.gantry.control.services.cloudformation.deployment.ResourceInput;
 import io.gantry.control.services.cloudformation.deployment.StackCalls;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
+import io.gantry.control.services.cloudformation.resource.SkippedResource;
+import io.gantry.control.services.cloudformation.types.ResourceReader;
 import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs the steps of one resource until it is done or must wait, and stores the row after each.
@@ -94,7 +97,10 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
         ResourceContext context = null;
         ResourceInput previous = null;
         try {
-            ResourceHandler handler = run.handler(instance.type());
+            ResourceHandler handler =
+                    input.skipReason() == null
+                            ? run.handler(instance.type())
+                            : SkippedResource.HANDLER;
             previous = previous(change, input);
             context = context(row, change, handler, input, previous);
             Step next = perform(handler, change, context);
@@ -103,7 +109,7 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                 return result.failed(
                         "Exceeded attempts to wait: the resource did not stabilize within 3 hours.");
             }
-            return next == null ? result.completed() : result.continueAt(next);
+            return next == null ? result.completed(input.skipReason()) : result.continueAt(next);
         } catch (RuntimeException failure) {
             if (PhaseRun.isTransient(failure) && (age <= MAX_CHANGE_MILLIS || !run.owns(row))) {
                 throw failure;
@@ -198,15 +204,34 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                 new ResourceContext.Change(
                         change.token(),
                         instance.type(),
-                        handler.prepare(input.resolved(), stack, input.tags(), instance.token()),
+                        handler.prepare(
+                                named(handler, instance, input),
+                                stack,
+                                input.tags(),
+                                instance.token()),
                         previous == null
                                 ? null
                                 : handler.prepare(
-                                        previous.resolved(),
+                                        named(handler, instance, previous),
                                         stack,
                                         previous.tags(),
                                         instance.token())),
                 instance.id(),
                 run.documents().attributes(instance));
+    }
+
+    /**
+     * Where the id is the name, it stands for a missing one, as an imported resource has no
+     * generated name.
+     */
+    private static ObjectNode named(
+            ResourceHandler handler, PhysicalResource instance, ResourceInput input) {
+        ResourceReader reader = ResourceReader.find(instance.type());
+        return reader != null
+                        && reader.identifier().equals(handler.nameProperty())
+                        && !instance.id().isEmpty()
+                        && !input.resolved().has(reader.identifier())
+                ? input.resolved().deepCopy().put(reader.identifier(), instance.id())
+                : input.resolved();
     }
 }

@@ -12,7 +12,7 @@ import io.gantry.control.services.cloudformation.core.StackRow;
 import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
 import io.gantry.control.services.cloudformation.provider.WebhookProviders;
-import io.gantry.control.services.cloudformation.resource.ResourceHandler;
+import io.gantry.control.services.cloudformation.types.SkipRules;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,8 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -54,7 +52,7 @@ public final class StackController implements RegionLoop.Step {
 
     private final NodeContext node;
     private final StackDocuments documents;
-    private final Function<String, @Nullable ResourceHandler> types;
+    private final SkipRules skips;
     private final WebhookProviders providers;
     private final Replica.Role role;
     private final Map<String, Work> stacks = new HashMap<>();
@@ -64,11 +62,11 @@ public final class StackController implements RegionLoop.Step {
     private StackController(
             NodeContext node,
             StackDocuments documents,
-            Function<String, @Nullable ResourceHandler> types,
+            SkipRules skips,
             WebhookProviders providers) {
         this.node = node;
         this.documents = documents;
-        this.types = types;
+        this.skips = skips;
         this.providers = providers;
         this.role = node.replica().role();
     }
@@ -76,7 +74,7 @@ public final class StackController implements RegionLoop.Step {
     public static Controller controller(
             NodeContext node,
             StackDocuments documents,
-            Function<String, @Nullable ResourceHandler> types,
+            SkipRules skips,
             WebhookProviders providers) {
         return new RegionLoop(
                 node,
@@ -85,7 +83,7 @@ public final class StackController implements RegionLoop.Step {
                         PERIOD,
                         state -> state.get(StackState.ACTIVE).size() > 0,
                         true,
-                        () -> new StackController(node, documents, types, providers)));
+                        () -> new StackController(node, documents, skips, providers)));
     }
 
     @Override
@@ -116,7 +114,7 @@ public final class StackController implements RegionLoop.Step {
                                                             scope.region(),
                                                             documents.ownedBy(
                                                                     scope.region().account()),
-                                                            types,
+                                                            skips,
                                                             providers,
                                                             stack,
                                                             this::isLeading)));

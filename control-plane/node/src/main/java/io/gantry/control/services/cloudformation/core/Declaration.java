@@ -1,14 +1,20 @@
 package io.gantry.control.services.cloudformation.core;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** A resource of the template that is being applied. */
+/**
+ * A resource of the template that is being applied.
+ *
+ * @param importedId the existing resource that it adopts, if any
+ */
 public record Declaration(
         String logicalId,
         String type,
         List<String> dependencies,
         Retention onDeletion,
-        Retention onReplacement) {
+        Retention onReplacement,
+        @Nullable String importedId) {
     /** A DeletionPolicy or UpdateReplacePolicy. */
     public enum Retention {
         DELETE,

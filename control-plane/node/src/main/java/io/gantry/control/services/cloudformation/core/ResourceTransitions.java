@@ -49,6 +49,25 @@ public record ResourceTransitions(ResourceRow row, Phase phase, long nowMillis) 
                         : null);
     }
 
+    public ResourceRow imported(String token, String id, Content attributes, Content properties) {
+        Declaration declaration = Objects.requireNonNull(row.declaration());
+        var adopted =
+                new PhysicalResource(
+                        token,
+                        declaration.type(),
+                        id,
+                        attributes,
+                        properties,
+                        properties,
+                        declaration.dependencies(),
+                        declaration.onDeletion());
+        return report(
+                row.with(row.instances().withCurrent(adopted), Progress.DONE, null),
+                adopted,
+                "IMPORT_COMPLETE",
+                null);
+    }
+
     public ResourceRow beginUpdate(String token, Content properties, Content previous) {
         PhysicalResource updated =
                 declared(row.subject()).withProperties(properties, row.subject().applied());
@@ -133,7 +152,7 @@ public record ResourceTransitions(ResourceRow row, Phase phase, long nowMillis) 
                 : next;
     }
 
-    public ResourceRow completed() {
+    public ResourceRow completed(@Nullable String reason) {
         PhysicalResource instance = row.subject();
         ResourceRow next =
                 change().action() == Action.DELETE
@@ -146,7 +165,7 @@ public record ResourceTransitions(ResourceRow row, Phase phase, long nowMillis) 
                                                         instance.properties())),
                                 Progress.DONE,
                                 null);
-        return report(next, instance, verb(change().action()) + "_COMPLETE", null);
+        return report(next, instance, verb(change().action()) + "_COMPLETE", reason);
     }
 
     /** Fails the change, or the resource before a change has begun. */

@@ -18,7 +18,8 @@ public record StackOperation(
         @Nullable Integer timeoutMinutes,
         boolean retainExceptOnCreate,
         List<String> skipped,
-        @Nullable String changeSetId) {
+        @Nullable String changeSetId,
+        boolean imports) {
     /** What follows a failure. */
     public enum FailureMode {
         ROLLBACK,
@@ -36,6 +37,21 @@ public record StackOperation(
                 timeoutMinutes,
                 retainExceptOnCreate,
                 skipped,
-                changeSetId);
+                changeSetId,
+                imports);
+    }
+
+    public StackOperation importing() {
+        return new StackOperation(
+                id,
+                clientToken,
+                principal,
+                roleArn,
+                FailureMode.ROLLBACK,
+                timeoutMinutes,
+                retainExceptOnCreate,
+                skipped,
+                changeSetId,
+                true);
     }
 }

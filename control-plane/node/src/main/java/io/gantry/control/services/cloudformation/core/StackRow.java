@@ -98,4 +98,13 @@ public record StackRow(
     Stream<Content> contents() {
         return Stream.concat(revisions().flatMap(Revision::contents), Stream.ofNullable(outputs));
     }
+
+    /** The status as users see it. An import is a creation or an update under another name. */
+    public String statusName() {
+        String name = status().name();
+        return operation.imports()
+                ? name.replaceFirst("^(CREATE_|UPDATE_|(?=ROLLBACK))", "IMPORT_")
+                        .replace("COMPLETE_CLEANUP_", "")
+                : name;
+    }
 }

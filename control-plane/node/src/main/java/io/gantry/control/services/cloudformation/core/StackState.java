@@ -70,6 +70,7 @@ public final class StackState {
 
     public static void declare(Schema.Builder schema) {
         ProviderRequests.declare(schema);
+        DriftReport.TYPE.declare(schema);
         schema.tables(
                         STACKS,
                         RESOURCES,

@@ -39,7 +39,7 @@ final class StackTransitions {
                 next,
                 next.name(),
                 new ResourceRow.Report(
-                        StackState.STACK_TYPE, next.id(), status.name(), reason, now));
+                        StackState.STACK_TYPE, next.id(), next.statusName(), reason, now));
         if (NestedStacks.isHeld(tx, next)) {
             return;
         }
@@ -68,6 +68,14 @@ final class StackTransitions {
         }
         boolean retainExceptOnCreate = stack.operation().retainExceptOnCreate();
         Instances before = row.instances();
+        if (row.declaration() != null
+                && row.declaration().importedId() != null
+                && before.committed() == null
+                && (stack.status().phase() == Phase.DELETE
+                        || stack.status().phase() == Phase.RESTORE)) {
+            // An import that fails lets go of its resources, and deletes none.
+            before = Instances.NONE;
+        }
         Instances after =
                 switch (stack.status()) {
                     case CREATE_COMPLETE, UPDATE_COMPLETE_CLEANUP_IN_PROGRESS ->

@@ -3,6 +3,7 @@ package io.gantry.control.services.cloudformation.deployment;
 import io.gantry.control.aws.JsonDifference;
 import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.resource.Properties;
+import io.gantry.control.services.cloudformation.resource.SkippedResource;
 import io.gantry.control.services.cloudformation.template.DynamicReference;
 import io.gantry.control.services.cloudformation.template.Lookups;
 import java.util.List;
@@ -26,6 +27,11 @@ public record ResourceInput(
         ObjectNode resolved,
         Map<String, String> tags,
         @Nullable List<String> noEcho) {
+    /** Why the resource is not created; null if it is. */
+    public @Nullable String skipReason() {
+        return written.path(SkippedResource.REASON).asString(null);
+    }
+
     /** The top-level properties that differ. */
     public static List<String> differences(ObjectNode before, ObjectNode after) {
         Properties old = Properties.of(before);

@@ -5,6 +5,7 @@ import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.CallTokens;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.cloudformation.core.StackOperation;
@@ -12,14 +13,25 @@ import io.gantry.control.services.cloudformation.core.StackRow;
 import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.template.DynamicReference;
 import io.gantry.control.services.cloudformation.template.TemplateException;
+import io.gantry.control.services.ec2.core.VpcRows;
 import io.gantry.control.services.iam.auth.ServiceRoles;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.cloudformation.model.DescribeStacksRequest;
+import software.amazon.awssdk.services.cloudformation.model.DescribeStacksResponse;
 import software.amazon.awssdk.services.ec2.model.AvailabilityZone;
 import software.amazon.awssdk.services.ec2.model.DescribeAvailabilityZonesRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeAvailabilityZonesResponse;
+import software.amazon.awssdk.services.ec2.model.DescribeSecurityGroupsRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeSecurityGroupsResponse;
+import software.amazon.awssdk.services.ec2.model.DescribeSubnetsRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeSubnetsResponse;
+import software.amazon.awssdk.services.ec2.model.DescribeVpcsRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeVpcsResponse;
 import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueRequest;
 import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueResponse;
 import software.amazon.awssdk.services.ssm.model.GetParameterRequest;
@@ -98,7 +110,7 @@ public record StackCalls(NodeContext node, Identity identity, String stackId) {
         return found.value();
     }
 
-    String resolve(DynamicReference reference) {
+    public String resolve(DynamicReference reference) {
         return switch (reference) {
             case DynamicReference.Ssm ssm -> {
                 String value = ssm.secure() ? parameter(ssm.name(), true) : parameter(ssm.name());
@@ -127,18 +139,83 @@ public record StackCalls(NodeContext node, Identity identity, String stackId) {
         };
     }
 
-    List<String> zones(String region) {
-        var there =
-                new Identity(
-                        identity.accessKey(),
-                        region.isEmpty() ? identity.region() : region,
-                        "",
-                        identity.role(),
-                        identity.owner());
+    private Identity in(String region) {
+        return new Identity(
+                identity.accessKey(),
+                region.isEmpty() ? identity.region() : region,
+                "",
+                identity.role(),
+                identity.owner());
+    }
+
+    String stackOutput(String stackName, String outputName, String region) {
         return node
                 .calls()
                 .callBlocking(
-                        there,
+                        in(region),
+                        DescribeStacksRequest.builder().stackName(stackName).build(),
+                        DescribeStacksResponse.class,
+                        null)
+                .stacks()
+                .stream()
+                .flatMap(stack -> stack.outputs().stream())
+                .filter(output -> output.outputKey().equals(outputName))
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new TemplateException(
+                                        "The stack %s has no output %s."
+                                                .formatted(stackName, outputName)))
+                .outputValue();
+    }
+
+    /** Null for a type that rules cannot read. */
+    @Nullable Map<String, String> accountValues(String type, String attribute) {
+        var rows = new TreeMap<String, SdkPojo>();
+        switch (type) {
+            case "AWS::EC2::VPC::Id" ->
+                    read(DescribeVpcsRequest.builder().build(), DescribeVpcsResponse.class)
+                            .vpcs()
+                            .forEach(each -> rows.put(each.vpcId(), each));
+            case "AWS::EC2::Subnet::Id" ->
+                    read(DescribeSubnetsRequest.builder().build(), DescribeSubnetsResponse.class)
+                            .subnets()
+                            .forEach(each -> rows.put(each.subnetId(), each));
+            case "AWS::EC2::SecurityGroup::Id" ->
+                    read(
+                                    DescribeSecurityGroupsRequest.builder().build(),
+                                    DescribeSecurityGroupsResponse.class)
+                            .securityGroups()
+                            .forEach(each -> rows.put(each.groupId(), each));
+            default -> {
+                return null;
+            }
+        }
+        var values = new TreeMap<String, String>();
+        rows.forEach(
+                (id, row) ->
+                        values.put(
+                                id,
+                                switch (attribute) {
+                                    case "DefaultNetworkAcl" -> VpcRows.defaultAclId(id);
+                                    case "DefaultSecurityGroup" -> VpcRows.defaultGroupId(id);
+                                    default ->
+                                            attribute.startsWith("Tags.")
+                                                    ? RequestMembers.tags(row)
+                                                            .getOrDefault(
+                                                                    attribute.substring(
+                                                                            "Tags.".length()),
+                                                                    "")
+                                                    : RequestMembers.text(row, attribute);
+                                }));
+        return values;
+    }
+
+    public List<String> zones(String region) {
+        return node
+                .calls()
+                .callBlocking(
+                        in(region),
                         DescribeAvailabilityZonesRequest.builder().build(),
                         DescribeAvailabilityZonesResponse.class,
                         null)
@@ -146,6 +223,10 @@ public record StackCalls(NodeContext node, Identity identity, String stackId) {
                 .stream()
                 .map(AvailabilityZone::zoneName)
                 .toList();
+    }
+
+    public SdkPojo read(SdkPojo request) {
+        return read(request, SdkPojo.class);
     }
 
     private <R extends SdkPojo> R read(SdkPojo request, Class<R> response) {

@@ -4,13 +4,18 @@ import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.cloudformation.core.PhysicalResource;
 import io.gantry.control.services.cloudformation.core.ResourceRow;
 import io.gantry.control.services.cloudformation.core.StackState;
+import io.gantry.control.services.cloudformation.resource.SkippedResource;
 import io.gantry.control.services.cloudformation.template.DynamicReference;
 import io.gantry.control.services.cloudformation.template.Lookups;
 import io.gantry.control.services.cloudformation.template.TemplateException;
+import io.gantry.control.services.ec2.core.Ec2State;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Answers a template's functions from a stack's resources.
@@ -41,7 +46,16 @@ public record StackLookups(
         if (instance == null) {
             return null;
         }
-        JsonNode value = documents.attributes(instance).get(name);
+        ObjectNode attributes = documents.attributes(instance);
+        if (attributes.has(SkippedResource.REASON)) {
+            return SkippedResource.attribute(instance.type(), instance.id(), name);
+        }
+        // Another resource associates these after the VPC was created.
+        var vpc = name.equals("Ipv6CidrBlocks") ? Ec2State.VPCS.find(state, instance.id()) : null;
+        JsonNode value =
+                vpc == null
+                        ? attributes.get(name)
+                        : JsonMapper.shared().valueToTree(vpc.model().ipv6Cidrs());
         if (value == null || value.isNull()) {
             throw new TemplateException(
                     "The resource %s has no value for the attribute %s."
@@ -67,5 +81,15 @@ public record StackLookups(
     @Override
     public String resolve(DynamicReference reference) {
         return calls.resolve(reference);
+    }
+
+    @Override
+    public String stackOutput(String stackName, String outputName, String region) {
+        return calls.stackOutput(stackName, outputName, region);
+    }
+
+    @Override
+    public @Nullable Map<String, String> accountValues(String type, String attribute) {
+        return calls.accountValues(type, attribute);
     }
 }

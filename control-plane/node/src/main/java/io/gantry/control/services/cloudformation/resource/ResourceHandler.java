@@ -31,7 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ResourceHandler {
     private static final int SUFFIX_LENGTH = 12;
 
-    private record Name(String property, int maxLength, boolean lowerCase) {}
+    private record Name(String property, int maxLength, UnaryOperator<String> rewrite) {}
 
     private final Builder rules;
 
@@ -116,13 +116,17 @@ public final class ResourceHandler {
 
         /** The property that names the resource. It is generated if absent; a change replaces. */
         public Builder name(String property, int maxLength) {
-            name = new Name(property, maxLength, false);
+            return name(property, maxLength, UnaryOperator.identity());
+        }
+
+        /** The same where generated names have another form than STACK-LOGICALID-SUFFIX. */
+        public Builder name(String property, int maxLength, UnaryOperator<String> rewrite) {
+            name = new Name(property, maxLength, rewrite);
             return properties(property);
         }
 
         public Builder lowerCaseName(String property, int maxLength) {
-            name = new Name(property, maxLength, true);
-            return properties(property);
+            return name(property, maxLength, text -> text.toLowerCase(Locale.ROOT));
         }
 
         /** The property that holds the tags. The steps see it as a map, with the stack's tags. */
@@ -320,7 +324,7 @@ public final class ResourceHandler {
     }
 
     static String generatedName(int maxLength, ResourceContext.Stack stack, String instance) {
-        return generatedName(new Name("", maxLength, false), stack, instance);
+        return generatedName(new Name("", maxLength, UnaryOperator.identity()), stack, instance);
     }
 
     /** STACK-LOGICALID-SUFFIX, with the first two parts shortened to fit. */
@@ -342,7 +346,7 @@ public final class ResourceHandler {
                                 + '-'
                                 + suffix.substring(suffix.length() - SUFFIX_LENGTH))
                         .replaceAll("-+", "-");
-        return name.lowerCase() ? text.toLowerCase(Locale.ROOT) : text;
+        return name.rewrite().apply(text);
     }
 
     public void create(ResourceContext context) {

@@ -1,12 +1,8 @@
 package io.gantry.control.services.cloudformation.resource;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.gantry.common.table.BundledTable;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** What AWS publishes about a resource type. {@code schemas.txt} describes its own format. */
@@ -15,7 +11,9 @@ record ResourceSchema(
         List<String> required,
         List<String> replacing,
         List<String> attributes) {
-    private static final Map<String, List<String>> WORDS = load();
+    private static final Map<String, List<String>> WORDS =
+            BundledTable.rows(ResourceSchema.class, "schemas.txt", " ").stream()
+                    .collect(Collectors.toMap(List::getFirst, words -> words));
 
     /** Empty for a type without a published schema. */
     static ResourceSchema of(String type) {
@@ -31,17 +29,5 @@ record ResourceSchema(
                 .filter(word -> word.matches(pattern))
                 .map(word -> word.replaceAll("\\W", ""))
                 .toList();
-    }
-
-    private static Map<String, List<String>> load() {
-        try (InputStream in = ResourceSchema.class.getResourceAsStream("schemas.txt")) {
-            return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .map(line -> List.of(line.split(" ")))
-                    .collect(Collectors.toMap(List::getFirst, words -> words));
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
     }
 }

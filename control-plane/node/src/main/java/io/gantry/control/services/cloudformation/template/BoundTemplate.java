@@ -70,7 +70,7 @@ public final class BoundTemplate {
         validateResolved(scope, evaluator.uses(), "Resources");
         var _ = outputs(scope, evaluator);
         validateResolved(scope, evaluator.uses(), "Outputs");
-        resources = DependencyOrder.of(active);
+        resources = DependencyOrder.of(ImpliedDependencies.addTo(DependencyOrder.of(active)));
         uses = List.copyOf(evaluator.uses());
         imports = Collections.unmodifiableSet(evaluator.imports());
     }
@@ -83,7 +83,7 @@ public final class BoundTemplate {
     /** Validates the functions and references in every branch, whatever the parameters will be. */
     static void validateReferences(Template template) {
         Scope scope = Scope.of(template, PseudoParameters.UNKNOWN, Map.of());
-        Conditions.validateRules(scope);
+        Conditions.validateRules(scope, Lookups.UNKNOWN);
         var _ = new BoundTemplate(scope.withUnknownConditions());
     }
 
@@ -128,22 +128,36 @@ public final class BoundTemplate {
      * @param types the handler of a type; null if Gantry lacks it
      */
     public void validate(Function<String, @Nullable ResourceHandler> types) {
-        Conditions.validateRules(scope);
+        validate(types, Set.of(), Lookups.UNKNOWN);
+    }
+
+    /**
+     * The same without the resources that are skipped, and with rules that may read the account.
+     */
+    public void validate(
+            Function<String, @Nullable ResourceHandler> types,
+            Set<String> skipped,
+            Lookups lookups) {
+        Conditions.validateRules(scope, lookups);
         var missing = new TreeMap<String, List<String>>();
         resources.values().stream()
-                .filter(resource -> types.apply(resource.type()) == null)
+                .filter(
+                        resource ->
+                                types.apply(resource.type()) == null
+                                        && !skipped.contains(resource.logicalId()))
                 .forEach(
                         resource ->
                                 missing.computeIfAbsent(resource.type(), _ -> new ArrayList<>())
                                         .add(resource.logicalId()));
         if (!missing.isEmpty()) {
             throw TemplateException.format(
-                    "Unrecognized resource types: %s. Gantry cannot create the resources %s."
+                    "Unrecognized resource types: %s. Gantry cannot create the resources %s. The operator can list types in the setting skipped-resource-types."
                             .formatted(
                                     missing.keySet(),
                                     missing.values().stream().flatMap(List::stream).toList()));
         }
         Map<String, List<String>> problems = problems(types);
+        problems.keySet().removeAll(skipped);
         if (!problems.isEmpty()) {
             throw TemplateException.format(
                     problems.entrySet().stream()
@@ -222,6 +236,7 @@ public final class BoundTemplate {
                         ? resource.json().objectNode()
                         : Values.object(value, place);
         Evaluator.validateResourceSize(Values.size(properties), place);
+        properties = InitMetadata.addTo(properties, resource, evaluator);
         // Only this type acts on its UpdatePolicy, and reads it as a property.
         if (resource.type().equals("AWS::AutoScaling::AutoScalingGroup")
                 && resource.json().has("UpdatePolicy")) {

@@ -24,13 +24,13 @@ final class Conditions {
     private final SequencedSet<String> evaluating = new LinkedHashSet<>();
     private int depth;
 
-    private Conditions(Scope scope) {
+    private Conditions(Scope scope, Lookups lookups) {
         this.scope = scope;
-        evaluator = new Evaluator(scope, Lookups.UNKNOWN, this::named);
+        evaluator = new Evaluator(scope, lookups, this::named);
     }
 
     static Map<String, Boolean> decide(Scope scope) {
-        var conditions = new Conditions(scope);
+        var conditions = new Conditions(scope, Lookups.UNKNOWN);
         var decided = new LinkedHashMap<String, Boolean>();
         for (String name : scope.template().json().path("Conditions").propertyNames()) {
             conditions.named(name, "/Conditions").ifPresent(value -> decided.put(name, value));
@@ -39,11 +39,9 @@ final class Conditions {
         return decided;
     }
 
-    /**
-     * An assertion that reads the account, with Fn::ValueOf or Fn::RefAll, is unknown and passes.
-     */
-    static void validateRules(Scope scope) {
-        var conditions = new Conditions(scope);
+    /** An assertion that is unknown passes. */
+    static void validateRules(Scope scope, Lookups lookups) {
+        var conditions = new Conditions(scope, lookups);
         Values.members(scope.template().json().path("Rules")).forEach(conditions::validateRule);
         conditions.rejectResources("Rules");
     }

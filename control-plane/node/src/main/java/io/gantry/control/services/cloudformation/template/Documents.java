@@ -16,7 +16,10 @@ import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/** Parses JSON, or YAML with CloudFormation's short tags. A duplicate key is an error. */
+/**
+ * Parses JSON, or YAML with CloudFormation's short tags. As in AWS, the last value of a repeated
+ * key counts.
+ */
 public final class Documents {
     static final int MAX_DEPTH = 100;
 
@@ -79,9 +82,7 @@ public final class Documents {
                 ObjectNode object = JsonNodeFactory.instance.objectNode();
                 while (parser.nextToken() != JsonToken.END_OBJECT) {
                     String key = parser.currentName();
-                    if (object.has(key)) {
-                        throw malformed("JSON", duplicate(key), parser.currentTokenLocation());
-                    }
+
                     parser.nextToken();
                     object.set(key, json(parser, depth + 1));
                 }
@@ -117,10 +118,6 @@ public final class Documents {
 
     static String tooDeep() {
         return "it is nested more than %d levels deep".formatted(MAX_DEPTH);
-    }
-
-    static String duplicate(String key) {
-        return "duplicate key '%s'".formatted(key);
     }
 
     private static TemplateException malformed(

@@ -157,6 +157,10 @@ final class Evaluator {
     private JsonNode call(String function, JsonNode argument, String place) {
         return switch (function) {
             case "Ref" -> {
+                if (argument.isObject() && scope.template().hasExtensions()) {
+                    String name = text(argument, place);
+                    yield name == null ? UNKNOWN : ref(name, place);
+                }
                 if (!argument.isValueNode()) {
                     throw TemplateException.error(
                             place, "every Ref object must have a single String value");
@@ -182,18 +186,46 @@ final class Evaluator {
                 region = "".equals(region) ? Values.text(ref("AWS::Region", place), place) : region;
                 yield Values.list(region == null ? null : lookups.zones(region));
             }
-            case "Fn::Length", "Fn::ToJsonString" ->
-                    throw TemplateReader.transform(place + '/' + function);
+            case "Fn::Length", "Fn::ToJsonString" -> extension(function, argument, place);
+            case "Fn::GetStackOutput" -> stackOutput(evaluate(argument, place), place);
             default -> {
                 if (place.startsWith("/Rules/")
                         && Set.of("Fn::RefAll", "Fn::ValueOf", "Fn::ValueOfAll")
                                 .contains(function)) {
-                    yield UNKNOWN;
+                    yield RuleFunctions.call(function, argument, scope, lookups, place);
                 }
                 throw TemplateException.error(
                         place, "Encountered unsupported function: " + function);
             }
         };
+    }
+
+    private JsonNode extension(String function, JsonNode argument, String place) {
+        if (!scope.template().hasExtensions()) {
+            throw TemplateReader.needsExtensions(place + '/' + function);
+        }
+        JsonNode value = evaluate(argument, place);
+        if (function.equals("Fn::ToJsonString")) {
+            return Lookups.hasUnknown(value) ? UNKNOWN : Values.of(value.toString());
+        }
+        if (!value.isArray() && !value.isNull()) {
+            throw TemplateException.error(place, "Fn::Length requires a list");
+        }
+        return value.isNull() ? UNKNOWN : JsonNodeFactory.instance.numberNode(value.size());
+    }
+
+    private JsonNode stackOutput(JsonNode argument, String place) {
+        Values.validateKeys(
+                Values.object(argument, place),
+                place,
+                "Gantry's Fn::GetStackOutput does not support",
+                Set.of("StackName", "OutputName", "Region"));
+        String stack = Values.text(argument.path("StackName"), place + "/StackName");
+        String output = Values.text(argument.path("OutputName"), place + "/OutputName");
+        String region = argument.has("Region") ? Values.member(argument, "Region", place) : "";
+        return stack == null || output == null || region == null
+                ? UNKNOWN
+                : Values.of(lookups.stackOutput(stack, output, region));
     }
 
     private List<JsonNode> arguments(

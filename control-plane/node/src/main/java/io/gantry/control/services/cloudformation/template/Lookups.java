@@ -1,6 +1,7 @@
 package io.gantry.control.services.cloudformation.template;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -32,5 +33,20 @@ public interface Lookups {
     /** The text of a parameter or secret; see {@link DynamicReference#resolveAll}. */
     default @Nullable String resolve(DynamicReference reference) {
         return null;
+    }
+
+    /** An output of another stack; an empty region is the stack's own. */
+    default @Nullable String stackOutput(String stackName, String outputName, String region) {
+        return null;
+    }
+
+    /** An attribute of each resource of a parameter type such as AWS::EC2::VPC::Id, by id. */
+    default @Nullable Map<String, String> accountValues(String type, String attribute) {
+        return null;
+    }
+
+    /** Whether any part of an evaluated value is not known yet. */
+    static boolean hasUnknown(JsonNode value) {
+        return value.isNull() || value.valueStream().anyMatch(Lookups::hasUnknown);
     }
 }

@@ -13,9 +13,12 @@ import tools.jackson.databind.node.ObjectNode;
  * A parsed template whose structure and references are valid. Maps keep the template's order. The
  * JSON nodes are shared and must not be changed. Every method throws {@link TemplateException}.
  *
- * @param json the whole document, with short tags in their long form
+ * @param source the whole document, with short tags in their long form
+ * @param json the same after its transforms. Until it is bound, a template that loops over a
+ *     parameter has no conditions, resources or outputs
  */
 public record Template(
+        ObjectNode source,
         ObjectNode json,
         Map<String, Parameter> parameters,
         Map<String, Resource> resources,
@@ -44,7 +47,7 @@ public record Template(
 
     /** Validates a document that {@link Documents} has parsed. */
     public static Template of(JsonNode document) {
-        Template template = TemplateReader.read(document);
+        Template template = TemplateReader.read(document, PseudoParameters.UNKNOWN, Map.of());
         BoundTemplate.validateReferences(template);
         return template;
     }
@@ -118,6 +121,15 @@ public record Template(
      * @param values from {@link #resolveSsm}; a parameter without one is unknown
      */
     public BoundTemplate bind(PseudoParameters pseudo, Map<String, String> values) {
-        return BoundTemplate.of(this, pseudo, values);
+        Template expanded = hasExtensions() ? TemplateReader.read(source, pseudo, values) : this;
+        if (!expanded.json.has("Resources")) {
+            throw TemplateException.format(
+                    "The collection of each Fn::ForEach must be a list that the parameters decide; give each of them a value.");
+        }
+        return BoundTemplate.of(expanded, pseudo, values);
+    }
+
+    boolean hasExtensions() {
+        return Transforms.of(source).contains(Transforms.EXTENSIONS);
     }
 }

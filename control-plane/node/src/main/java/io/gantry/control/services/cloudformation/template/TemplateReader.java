@@ -22,23 +22,36 @@ final class TemplateReader {
     private static final int MAX_CONDITIONS = 2_000;
     private static final Pattern LOGICAL_ID = Pattern.compile("[A-Za-z0-9]{1,255}");
 
+    private final ObjectNode source;
     private final ObjectNode json;
 
-    private TemplateReader(ObjectNode json) {
+    private TemplateReader(ObjectNode source, ObjectNode json) {
+        this.source = source;
         this.json = json;
     }
 
-    static Template read(JsonNode document) {
-        if (!(document instanceof ObjectNode json)) {
+    static Template read(JsonNode document, PseudoParameters pseudo, Map<String, String> values) {
+        if (!(document instanceof ObjectNode source)) {
             throw TemplateException.format("unsupported structure.");
         }
-        return new TemplateReader(json).read();
+        ObjectNode json = Transforms.apply(source);
+        if (!Transforms.of(source).contains(Transforms.EXTENSIONS)) {
+            return new TemplateReader(source, json).read();
+        }
+        Template head =
+                new TemplateReader(
+                                source,
+                                json.objectNode()
+                                        .setAll(json)
+                                        .remove(Loops.SECTIONS)
+                                        .without("Rules"))
+                        .read();
+        ObjectNode expanded = Loops.expand(json, Scope.of(head, pseudo, values));
+        return expanded == null ? head : new TemplateReader(source, expanded).read();
     }
 
     private Template read() {
-        if (json.has("Transform")) {
-            throw transform("/Transform");
-        }
+
         Values.validateKeys(
                 json,
                 "/",
@@ -46,6 +59,7 @@ final class TemplateReader {
                 Set.of(
                         "AWSTemplateFormatVersion",
                         "Description",
+                        "Transform",
                         "Metadata",
                         "Parameters",
                         "Rules",
@@ -59,7 +73,7 @@ final class TemplateReader {
                     "%s is not a supported value for AWSTemplateFormatVersion.".formatted(version));
         }
         var _ = Values.member(json, "Description", "");
-        if (json.path("Resources").isEmpty()) {
+        if (source.path("Resources").isEmpty()) {
             throw TemplateException.format("At least one Resources member must be defined.");
         }
         var _ = section("Mappings", MAX_DECLARATIONS, TemplateReader::mapping);
@@ -72,6 +86,7 @@ final class TemplateReader {
         Map<String, Parameter> parameters =
                 section("Parameters", MAX_DECLARATIONS, Parameter::read);
         return new Template(
+                source,
                 json,
                 parameters,
                 section("Resources", MAX_RESOURCES, this::resource),
@@ -107,7 +122,10 @@ final class TemplateReader {
     /** Rejects nulls and macros. */
     private static void validateValues(JsonNode value, List<String> path) {
         String key = path.getLast();
-        if (key.equals("Fn::Transform") || key.startsWith("Fn::ForEach")) {
+        if (key.startsWith("Fn::ForEach")) {
+            throw needsExtensions(String.join("/", path));
+        }
+        if (key.equals("Fn::Transform")) {
             throw transform(String.join("/", path));
         }
         if (key.equals("Metadata") && path.size() == 4) {
@@ -126,10 +144,15 @@ final class TemplateReader {
         }
     }
 
+    static TemplateException needsExtensions(String place) {
+        return TemplateException.format(
+                place, "This function needs the transform " + Transforms.EXTENSIONS + '.');
+    }
+
     static TemplateException transform(String place) {
         return TemplateException.format(
                 place,
-                "Gantry does not run transforms or macros. Deploy the processed template, which `aws cloudformation get-template --template-stage Processed` prints on AWS.");
+                "Gantry does not run this transform or macro. Deploy the processed template, which `aws cloudformation get-template --template-stage Processed` prints on AWS.");
     }
 
     private static JsonNode mapping(String name, JsonNode mapping) {

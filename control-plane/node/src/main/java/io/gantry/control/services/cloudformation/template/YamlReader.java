@@ -208,8 +208,8 @@ final class YamlReader {
                 if (!sources.stream().allMatch(JsonNode::isObject)) {
                     throw malformed("<< requires a map or a list of maps", key.getStartMark());
                 }
-            } else if (object.replace(key.getValue(), value) != null) {
-                throw malformed(Documents.duplicate(key.getValue()), key.getStartMark());
+            } else {
+                object.set(key.getValue(), value);
             }
         }
         merged.forEach(source -> Values.members(source).forEach(object::putIfAbsent));

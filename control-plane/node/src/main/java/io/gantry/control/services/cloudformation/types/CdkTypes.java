@@ -5,6 +5,10 @@ import io.gantry.control.services.cloudformation.resource.ResourceException;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import java.util.List;
 import java.util.stream.Stream;
+import software.amazon.awssdk.services.cloudwatchlogs.model.CreateLogGroupRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteLogGroupRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteRetentionPolicyRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.PutRetentionPolicyRequest;
 import software.amazon.awssdk.services.ec2.model.AuthorizeSecurityGroupEgressRequest;
 import software.amazon.awssdk.services.ec2.model.AuthorizeSecurityGroupIngressRequest;
 import software.amazon.awssdk.services.ec2.model.IpPermission;
@@ -42,6 +46,19 @@ final class CdkTypes {
                         .withoutEffect("Account")
                         .configure(CdkTypes::revokeDefaultRules)
                         .delete(CdkTypes::restoreDefaultRules, "InvalidGroup.NotFound")
+                        .build(),
+                provided("Custom::LogRetention", "LogGroupName")
+                        .properties("RetentionInDays", "RemovalPolicy")
+                        .withoutEffect("SdkRetry")
+                        .unsupported("LogGroupRegion")
+                        .attributes("LogGroupName")
+                        .create(
+                                context ->
+                                        context.identifiedBy(
+                                                "LogGroupName",
+                                                context.properties().required("LogGroupName")))
+                        .configure(CdkTypes::setRetention)
+                        .delete(CdkTypes::deleteLogGroup, "ResourceNotFoundException")
                         .build(),
                 provided("Custom::S3AutoDeleteObjects", "BucketName")
                         .delete(CdkTypes::emptyBucket, S3Types.NO_BUCKET, "NoSuchTagSet")
@@ -192,6 +209,21 @@ final class CdkTypes {
                 }
                 next = page.nextToken();
             } while (next != null);
+        }
+    }
+
+    private static void setRetention(ResourceContext context) {
+        context.callIgnoring(
+                context.request(CreateLogGroupRequest.builder()), "ResourceAlreadyExistsException");
+        context.call(
+                context.properties().has("RetentionInDays")
+                        ? context.request(PutRetentionPolicyRequest.builder())
+                        : context.request(DeleteRetentionPolicyRequest.builder()));
+    }
+
+    private static void deleteLogGroup(ResourceContext context) {
+        if (context.properties().text("RemovalPolicy", "").equals("destroy")) {
+            context.call(context.request(DeleteLogGroupRequest.builder()));
         }
     }
 }

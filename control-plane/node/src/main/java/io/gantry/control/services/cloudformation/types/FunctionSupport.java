@@ -6,6 +6,7 @@ import io.gantry.control.services.cloudformation.template.TemplateException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
@@ -17,8 +18,9 @@ public final class FunctionSupport {
     private FunctionSupport() {}
 
     /** Throws a {@link TemplateException} that names each function which would have to run. */
-    public static void validate(BoundTemplate template, Predicate<String> hasWebhook) {
-        List<String> unsupported = unsupported(template, hasWebhook);
+    public static void validate(
+            BoundTemplate template, Set<String> skipped, Predicate<String> hasWebhook) {
+        List<String> unsupported = unsupported(template, skipped, hasWebhook);
         if (!unsupported.isEmpty()) {
             throw new TemplateException(
                     ("Gantry cannot run the %s resources %s. A function is accepted if it only backs custom resources,"
@@ -28,7 +30,8 @@ public final class FunctionSupport {
     }
 
     /** The logical ids of the functions that would have to run. */
-    public static List<String> unsupported(BoundTemplate template, Predicate<String> hasWebhook) {
+    public static List<String> unsupported(
+            BoundTemplate template, Set<String> skipped, Predicate<String> hasWebhook) {
         var users = new HashMap<String, List<Resource>>();
         for (Resource resource : template.resources().values()) {
             // The CDK names a log group after each function.
@@ -41,24 +44,32 @@ public final class FunctionSupport {
             }
         }
         return template.resources().values().stream()
-                .filter(resource -> resource.type().equals(CustomTypes.FUNCTION))
+                .filter(
+                        resource ->
+                                resource.type().equals(CustomTypes.FUNCTION)
+                                        && !skipped.contains(resource.logicalId()))
                 .filter(
                         function ->
                                 !isSupported(
                                         function,
                                         users.getOrDefault(function.logicalId(), List.of()),
+                                        skipped,
                                         hasWebhook))
                 .map(Resource::logicalId)
                 .toList();
     }
 
     private static boolean isSupported(
-            Resource function, List<Resource> users, Predicate<String> hasWebhook) {
+            Resource function,
+            List<Resource> users,
+            Set<String> skipped,
+            Predicate<String> hasWebhook) {
         JsonNode name = function.properties().path("FunctionName");
         // A name that is not known yet is validated when its custom resource is created.
         boolean webhook = name.isNull() || hasWebhook.test(name.asString(function.logicalId()));
         return !users.isEmpty()
                 && users.stream()
+                        .filter(user -> !skipped.contains(user.logicalId()))
                         .map(Resource::type)
                         .allMatch(
                                 type -> {

@@ -40,6 +40,7 @@ public final class ResourceTypes {
                             EcsTypes.all(),
                             IamTypes.all(),
                             KmsTypes.all(),
+                            List.of(ResourceGroupType.handler()),
                             SecretTypes.all(),
                             SsmTypes.all(),
                             S3Types.all())

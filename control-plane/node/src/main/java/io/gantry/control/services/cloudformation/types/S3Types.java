@@ -27,6 +27,8 @@ import software.amazon.awssdk.services.s3.model.PutBucketTaggingRequest;
 import software.amazon.awssdk.services.s3.model.PutBucketVersioningRequest;
 import software.amazon.awssdk.services.s3.model.PutPublicAccessBlockRequest;
 import software.amazon.awssdk.services.s3.model.Tagging;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The resource types of S3. */
 final class S3Types {
@@ -152,20 +154,23 @@ final class S3Types {
 
     private static String createBucket(ResourceContext context) {
         String name = context.properties().required("BucketName");
-        String region = context.stack().region().region();
         context.call(
                 CreateBucketRequest.builder()
                         .bucket(name)
                         .objectLockEnabledForBucket(
                                 context.properties().flag("ObjectLockEnabled", false)));
-        context.setAttribute("Arn", "arn:aws:s3:::" + name);
-        context.setAttribute("DomainName", name + ".s3.amazonaws.com");
-        context.setAttribute(
-                "DualStackDomainName", name + ".s3.dualstack." + region + ".amazonaws.com");
-        context.setAttribute("RegionalDomainName", name + ".s3." + region + ".amazonaws.com");
-        context.setAttribute(
-                "WebsiteURL", "http://" + name + ".s3-website-" + region + ".amazonaws.com");
+        context.attributes().setAll(attributes(name, context.stack().region().region()));
         return name;
+    }
+
+    static ObjectNode attributes(String name, String region) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("Arn", "arn:aws:s3:::" + name)
+                .put("DomainName", name + ".s3.amazonaws.com")
+                .put("DualStackDomainName", name + ".s3.dualstack." + region + ".amazonaws.com")
+                .put("RegionalDomainName", name + ".s3." + region + ".amazonaws.com")
+                .put("WebsiteURL", "http://" + name + ".s3-website-" + region + ".amazonaws.com");
     }
 
     private static void configureBucket(ResourceContext context) {

@@ -67,7 +67,9 @@ final class SecretTypes {
     private static ResourceHandler secret() {
         return ResourceHandler.of("AWS::SecretsManager::Secret")
                 .properties("Description", "KmsKeyId", "SecretString", GENERATE)
-                .name("Name", 256)
+
+                // The CDK takes the first two parts of the ARN's name for the name.
+                .name("Name", 256, name -> name.replaceFirst(".*-(?=[^-]*-)", ""))
                 .tags("Tags")
                 .create(
                         context -> {

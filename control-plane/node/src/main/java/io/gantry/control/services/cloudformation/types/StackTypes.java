@@ -35,6 +35,13 @@ final class StackTypes {
                 ResourceHandler.of("AWS::CloudFormation::WaitConditionHandle")
                         .create(context -> context.identifiedBy("Id", context.token()))
                         .build(),
+                // User data does not run, so nothing signals. Instances and groups wait for their
+                // machines.
+                ResourceHandler.of("AWS::CloudFormation::WaitCondition")
+                        .withoutEffect("Count", "Handle", "Timeout")
+                        .attributes("Id")
+                        .create(context -> context.identifiedBy("Id", context.token()))
+                        .build(),
                 ResourceHandler.of("AWS::CloudFormation::Stack")
                         .properties(
                                 "NotificationARNs", "Parameters", "TemplateURL", "TimeoutInMinutes")

@@ -10,7 +10,9 @@ import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecr.core.EcrState;
 import io.gantry.control.services.ecr.core.RepositoryId;
+import io.gantry.control.services.ecr.core.StoredImage;
 import io.gantry.control.services.ecs.auth.ExecutionRights;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.EcsTables;
@@ -131,11 +133,7 @@ public final class TaskImages {
                             : row.definition().containerDefinitions()) {
                 RepositoryId repository = locate(root, region, container.image());
                 if (repository != null) {
-                    ImageReference image = ImageReference.parse(container.image());
-                    String named =
-                            image.digest() != null
-                                    ? image.digest()
-                                    : Objects.requireNonNullElse(image.tag(), "latest");
+                    String named = reference(container);
                     uses.add(new Use(repository, named));
                     uses.add(
                             new Use(
@@ -144,6 +142,32 @@ public final class TaskImages {
                 }
             }
         }
+    }
+
+    private static String reference(ContainerDefinition container) {
+        ImageReference image = ImageReference.parse(container.image());
+        return image.digest() != null
+                ? image.digest()
+                : Objects.requireNonNullElse(image.tag(), "latest");
+    }
+
+    /** The digests of those of a definition's images that are in this registry. */
+    public static List<String> pushed(State root, AccountRegion region, TaskDefinitionRow row) {
+        var digests = new ArrayList<String>();
+        for (ContainerDefinition container : row.definition().containerDefinitions()) {
+            RepositoryId repository = locate(root, region, container.image());
+            StoredImage image =
+                    repository == null
+                            ? null
+                            : EcrState.image(
+                                    root.in(repository.region()),
+                                    repository.name(),
+                                    reference(container));
+            if (image != null) {
+                digests.add(image.digest());
+            }
+        }
+        return digests;
     }
 
     private static Map<String, String> digests(Task task) {

@@ -109,8 +109,8 @@ class ResourceSchemaTest {
         assertMembers(
                 each -> each.isProperty() && !each.word().contains("!") && each.isRequired(),
                 """
-                Stack.TemplateURL NatGateway.SubnetId Route.DestinationCidrBlock Subnet.CidrBlock
-                VPC.CidrBlock VPCCidrBlock.CidrBlock VPCEndpoint.ServiceName ListenerRule.ListenerArn
+                Stack.TemplateURL NatGateway.SubnetId Subnet.CidrBlock
+                VPC.CidrBlock VPCEndpoint.ServiceName ListenerRule.ListenerArn
                 VPCGatewayAttachment.InternetGatewayId HostedZone.Name PrivateDnsNamespace.Vpc
                 Connection.AuthParameters Connection.AuthorizationType
                 """);
@@ -122,7 +122,7 @@ class ResourceSchemaTest {
                 each -> each.isActedOn() && each.word().endsWith("~") && !each.replaces(),
                 """
                 SubnetNetworkAclAssociation.NetworkAclId SubnetRouteTableAssociation.RouteTableId
-                VPCGatewayAttachment.VpcId ExpressGatewayService.Tags Service.DeploymentController
+                VPCGatewayAttachment.VpcId ExpressGatewayService.Tags KeyPair.Tags Service.DeploymentController
                 CustomResource.ServiceToken Bucket.ObjectLockEnabled
                 """);
     }
@@ -132,7 +132,7 @@ class ResourceSchemaTest {
         assertMembers(
                 each -> each.isActedOn() && !each.word().endsWith("~") && each.replaces(),
                 """
-                VPC.InstanceTenancy CapacityProvider.AutoScalingGroupProvider
+                VPC.InstanceTenancy Instance.InstanceType Instance.SecurityGroupIds Instance.UserData UserToGroupAddition.GroupName CapacityProvider.AutoScalingGroupProvider
                 Delivery.FieldDelimiter Schedule.GroupName
                 """);
     }
@@ -145,7 +145,7 @@ class ResourceSchemaTest {
                 Stack.ChangeSetId Stack.CreationTime Stack.LastUpdateTime Stack.Outputs Stack.ParentId
                 Stack.RootId Stack.StackStatus NatGateway.AutoProvisionZones NatGateway.AutoScalingIps
                 NatGateway.RouteTableId Subnet.BlockPublicAccessStates Subnet.OutpostArn
-                VPCCidrBlock.IpSource VPCCidrBlock.Ipv6AddressAttribute EventBus.Policy
+                VPCCidrBlock.IpSource VPCCidrBlock.Ipv6AddressAttribute EventBus.Policy WaitCondition.Data Instance.State SubnetCidrBlock.IpSource SubnetCidrBlock.Ipv6AddressAttribute VPCPeeringConnection.MultipathResilienceStatus
                 ExpressGatewayService.ActiveConfigurations ExpressGatewayService.ECSManagedResourceArns
                 ExpressGatewayService.Status Function.SnapStartResponse
                 DeliverySource.Status DeliverySource.StatusReason

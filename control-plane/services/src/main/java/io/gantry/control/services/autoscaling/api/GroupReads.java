@@ -11,6 +11,7 @@ import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.Machine;
+import io.gantry.control.services.autoscaling.core.SingleInstances;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
 import java.time.Instant;
 import java.util.List;
@@ -37,8 +38,7 @@ import software.amazon.awssdk.services.autoscaling.model.TagDescription;
 public final class GroupReads {
     static final int MAX_INSTANCE_IDS = 50;
 
-    private static final Paging PAGING =
-            new Paging(50, 100, new ErrorType("InvalidNextToken"), INVALID);
+    static final Paging PAGING = new Paging(50, 100, new ErrorType("InvalidNextToken"), INVALID);
 
     private GroupReads() {}
 
@@ -52,7 +52,7 @@ public final class GroupReads {
         service.read(DescribeTagsRequest.class, GroupReads::tags);
     }
 
-    private static boolean includes(List<String> wanted, String value) {
+    static boolean includes(List<String> wanted, String value) {
         return wanted.isEmpty() || wanted.contains(value);
     }
 
@@ -63,6 +63,7 @@ public final class GroupReads {
                 tags -> filters.stream().allMatch(filter -> tags.stream().anyMatch(filter));
         var rows =
                 GROUPS.list(context.state(), "")
+                        .filter(row -> !SingleInstances.owns(row.model()))
                         .filter(row -> includes(request.autoScalingGroupNames(), row.id()))
                         .filter(row -> matches.test(row.model().spec().tags()));
         var page = PAGING.page(request, rows);
@@ -75,22 +76,25 @@ public final class GroupReads {
     private static AutoScalingGroup group(Resource<StoredGroup> row) {
         return row.model().spec().toBuilder()
                 .createdTime(Instant.ofEpochMilli(row.createdAtMillis()))
-                .instances(row.model().machines().stream().map(GroupReads::instance).toList())
+                .instances(
+                        row.model().machines().stream()
+                                .map(machine -> instance(row.model(), machine))
+                                .toList())
                 .build();
     }
 
     private static AutoScalingInstanceDetails details(StoredGroup group, Machine machine) {
-        return ModelCopy.into(AutoScalingInstanceDetails.builder(), instance(machine))
+        return ModelCopy.into(AutoScalingInstanceDetails.builder(), instance(group, machine))
                 .autoScalingGroupName(group.name())
                 .healthStatus("HEALTHY")
                 .build();
     }
 
-    private static Instance instance(Machine machine) {
+    private static Instance instance(StoredGroup group, Machine machine) {
         LifecycleState state =
                 switch (machine.phase()) {
                     case LAUNCHING, JOINING -> LifecycleState.PENDING;
-                    case IN_SERVICE -> LifecycleState.IN_SERVICE;
+                    case AWAITING_CLUSTER, IN_SERVICE -> LifecycleState.IN_SERVICE;
                     case DRAINING -> LifecycleState.TERMINATING_WAIT;
                     case TERMINATING -> LifecycleState.TERMINATING;
                 };
@@ -99,6 +103,11 @@ public final class GroupReads {
                 .instanceType(machine.spec().instanceType())
                 .availabilityZone(machine.spec().zone())
                 .launchTemplate(machine.spec().template())
+                .launchConfigurationName(machine.spec().configuration())
+                .weightedCapacity(
+                        group.weightOf(machine.spec()) == 1
+                                ? null
+                                : String.valueOf(group.weightOf(machine.spec())))
                 .lifecycleState(state)
                 .healthStatus("Healthy")
                 .protectedFromScaleIn(machine.protectedFromScaleIn())
@@ -112,7 +121,7 @@ public final class GroupReads {
         var page =
                 PAGING.page(
                         request,
-                        AutoScalingState.groups(context.state())
+                        AutoScalingState.visibleGroups(context.state())
                                 .flatMap(
                                         group ->
                                                 group.machines().stream()
@@ -132,7 +141,7 @@ public final class GroupReads {
         var page =
                 PAGING.page(
                         request,
-                        AutoScalingState.groups(context.state())
+                        AutoScalingState.visibleGroups(context.state())
                                 .filter(group -> name == null || name.equals(group.name()))
                                 .flatMap(group -> group.activities().stream())
                                 .filter(each -> includes(request.activityIds(), each.activityId())),
@@ -158,7 +167,7 @@ public final class GroupReads {
         var page =
                 PAGING.page(
                         request,
-                        AutoScalingState.groups(context.state())
+                        AutoScalingState.visibleGroups(context.state())
                                 .flatMap(group -> group.spec().tags().stream())
                                 .filter(filter),
                         tag -> tag.resourceId() + ':' + tag.key());

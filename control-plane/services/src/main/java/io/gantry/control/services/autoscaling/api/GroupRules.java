@@ -7,6 +7,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.autoscaling.controller.MachineSpecs;
+import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
@@ -34,32 +35,44 @@ final class GroupRules {
     static AutoScalingGroup configure(State state, AutoScalingGroup before, SdkPojo request) {
 
         AutoScalingGroup given = ModelCopy.into(AutoScalingGroup.builder(), request).build();
+        long sources =
+                Stream.of(
+                                given.launchTemplate(),
+                                given.mixedInstancesPolicy(),
+                                given.launchConfigurationName())
+                        .filter(Objects::nonNull)
+                        .count();
         INVALID.unless(
-                given.launchTemplate() == null || given.mixedInstancesPolicy() == null,
-                "Specify either LaunchTemplate or MixedInstancesPolicy.");
+                sources <= 1,
+                "Specify either LaunchTemplate, LaunchConfigurationName or MixedInstancesPolicy.");
         INVALID.unless(
                 given.desiredCapacityType() == null || given.desiredCapacityType().equals("units"),
                 "Gantry supports only the DesiredCapacityType units.");
         AutoScalingGroup.Builder next = ModelCopy.into(before.toBuilder(), request);
         try {
-            if (given.launchTemplate() != null) {
-                next.launchTemplate(resolved(state, given.launchTemplate()))
-                        .mixedInstancesPolicy((MixedInstancesPolicy) null);
-            } else if (given.mixedInstancesPolicy() != null) {
-                next.mixedInstancesPolicy(
-                                mixed(
-                                        state,
-                                        before.mixedInstancesPolicy(),
-                                        given.mixedInstancesPolicy()))
-                        .launchTemplate((LaunchTemplateSpecification) null);
+            if (sources == 1) {
+                next.launchConfigurationName(given.launchConfigurationName())
+                        .launchTemplate(
+                                given.launchTemplate() == null
+                                        ? null
+                                        : resolved(state, given.launchTemplate()))
+                        .mixedInstancesPolicy(
+                                given.mixedInstancesPolicy() == null
+                                        ? null
+                                        : mixed(
+                                                state,
+                                                before.mixedInstancesPolicy(),
+                                                given.mixedInstancesPolicy()));
             }
             if (given.vpcZoneIdentifier() != null && !given.vpcZoneIdentifier().isBlank()) {
                 next.availabilityZones(zones(state, given.vpcZoneIdentifier()));
             }
             AutoScalingGroup group = next.build();
             INVALID.unless(
-                    group.launchTemplate() != null || group.mixedInstancesPolicy() != null,
-                    "Valid requests must contain either LaunchTemplate or MixedInstancesPolicy.");
+                    group.launchTemplate() != null
+                            || group.mixedInstancesPolicy() != null
+                            || group.launchConfigurationName() != null,
+                    "Valid requests must contain either LaunchTemplate, LaunchConfigurationName or MixedInstancesPolicy.");
             INVALID.unless(
                     !group.availabilityZones().isEmpty(),
                     "At least one Availability Zone or VPC Subnet is required.");
@@ -78,7 +91,7 @@ final class GroupRules {
                             : Math.clamp(
                                     before.desiredCapacity(), group.minSize(), group.maxSize());
             validateDesired(group, desired);
-            if (given.launchTemplate() != null || given.mixedInstancesPolicy() != null) {
+            if (sources == 1) {
                 MachineSpecs.choices(state, StoredGroup.created(group));
             }
             return next.desiredCapacity(desired).build();
@@ -154,14 +167,15 @@ final class GroupRules {
         INVALID.unless(
                 template.overrides().size() <= MAX_OVERRIDES,
                 "A mixed instances policy has at most " + MAX_OVERRIDES + " overrides.");
-        INVALID.unless(
-                template.overrides().stream()
-                        .allMatch(
-                                each ->
-                                        each.instanceRequirements() == null
-                                                && (each.weightedCapacity() == null
-                                                        || each.weightedCapacity().equals("1"))),
-                "Gantry does not support InstanceRequirements, or a WeightedCapacity other than 1.");
+        for (var override : template.overrides()) {
+            String weight = Objects.requireNonNullElse(override.weightedCapacity(), "1");
+            INVALID.unless(
+                    weight.matches("[1-9][0-9]{0,2}"), "WeightedCapacity must be from 1 to 999.");
+            INVALID.unless(
+                    state.level() >= AutoScalingState.LEVEL
+                            || (weight.equals("1") && override.instanceRequirements() == null),
+                    "Weights and InstanceRequirements can be used once all nodes have been upgraded.");
+        }
         return MixedInstancesPolicy.builder()
                 .instancesDistribution(shares)
                 .launchTemplate(

@@ -12,6 +12,7 @@ import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.services.autoscaling.core.GroupMetrics;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.ec2.core.LaunchTemplateRows;
 import java.util.List;
@@ -23,6 +24,9 @@ import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.autoscaling.model.CreateAutoScalingGroupRequest;
 import software.amazon.awssdk.services.autoscaling.model.DeleteAutoScalingGroupRequest;
 import software.amazon.awssdk.services.autoscaling.model.DeletionProtection;
+import software.amazon.awssdk.services.autoscaling.model.DisableMetricsCollectionRequest;
+import software.amazon.awssdk.services.autoscaling.model.EnableMetricsCollectionRequest;
+import software.amazon.awssdk.services.autoscaling.model.EnabledMetric;
 import software.amazon.awssdk.services.autoscaling.model.LaunchTemplateSpecification;
 import software.amazon.awssdk.services.autoscaling.model.ResumeProcessesRequest;
 import software.amazon.awssdk.services.autoscaling.model.SetDesiredCapacityRequest;
@@ -53,16 +57,16 @@ public final class GroupWrites {
         service.writeVoid(SetDesiredCapacityRequest.class, GroupWrites::resize)
                 .on(GROUP)
                 .withoutEffect("HonorCooldown");
+        service.writeVoid(EnableMetricsCollectionRequest.class, GroupWrites::switchMetrics)
+                .on(GROUP)
+                .withoutEffect("Granularity");
+        service.writeVoid(DisableMetricsCollectionRequest.class, GroupWrites::switchMetrics)
+                .on(GROUP);
         service.writeVoid(SuspendProcessesRequest.class, GroupWrites::suspendOrResume).on(GROUP);
         service.writeVoid(ResumeProcessesRequest.class, GroupWrites::suspendOrResume).on(GROUP);
         configures(service.writeVoid(CreateAutoScalingGroupRequest.class, GroupWrites::create))
                 .creates(GROUP)
-                .rejects(
-                        "InstanceId",
-                        "LoadBalancerNames",
-                        "TargetGroupARNs",
-                        "TrafficSources",
-                        "LifecycleHookSpecificationList")
+                .rejects("InstanceId", "LoadBalancerNames", "TrafficSources")
                 .withoutEffect("Operator");
         configures(service.writeVoid(UpdateAutoScalingGroupRequest.class, GroupWrites::update))
                 .on(GROUP);
@@ -71,13 +75,8 @@ public final class GroupWrites {
     private static Operation<?> configures(Operation<?> operation) {
         return operation
                 .alsoNeeds(GroupWrites::launchPermissions)
-                .rejects("LaunchConfigurationName")
                 .restricts("DesiredCapacityType", "units")
-                .restricts(
-                        "MixedInstancesPolicy",
-                        "overrides of weight 1 without InstanceRequirements")
                 .withoutEffect(
-                        "DefaultCooldown",
                         "AvailabilityZoneIds",
                         "HealthCheckType",
                         "HealthCheckGracePeriod",
@@ -87,7 +86,6 @@ public final class GroupWrites {
                         "ServiceLinkedRoleARN",
                         "MaxInstanceLifetime",
                         "Context",
-                        "DefaultInstanceWarmup",
                         "InstanceMaintenancePolicy",
                         "AvailabilityZoneDistribution",
                         "AvailabilityZoneImpairmentPolicy",
@@ -167,10 +165,12 @@ public final class GroupWrites {
                 GroupRules.configure(context.state(), defaults, request).toBuilder()
                         .tags(List.of())
                         .build();
-        context.resources(GROUPS)
-                .create(
-                        Resource.of(
-                                name, StoredGroup.created(GroupTags.plus(spec, request.tags()))));
+        TargetGroupAttachments.validate(context, request.targetGroupARNs());
+        StoredGroup group = StoredGroup.created(GroupTags.plus(spec, request.tags()));
+        for (SdkPojo hook : request.lifecycleHookSpecificationList()) {
+            group = LifecycleHooks.with(context, group, hook);
+        }
+        context.resources(GROUPS).create(Resource.of(name, group));
     }
 
     /**
@@ -198,14 +198,7 @@ public final class GroupWrites {
                             "ResourceInUse",
                             "You cannot delete an AutoScalingGroup while there are instances still in the group.");
         }
-        StoredGroup empty = group.resized(0, "A user request to delete the group");
-        return row.withModel(
-                empty.configured(
-                        empty.spec().toBuilder()
-                                .minSize(0)
-                                .maxSize(0)
-                                .status(StoredGroup.DELETING)
-                                .build()));
+        return row.withModel(group.markedForDeletion());
     }
 
     private static void suspendOrResume(RequestContext context, SdkPojo request) {
@@ -235,6 +228,41 @@ public final class GroupWrites {
                                     .toList();
                     return group.configured(
                             group.spec().toBuilder().suspendedProcesses(suspended).build());
+                });
+    }
+
+    private static void switchMetrics(RequestContext context, SdkPojo request) {
+        boolean enable = request instanceof EnableMetricsCollectionRequest;
+        List<String> given = RequestMembers.texts(request, "Metrics");
+        INVALID.unless(
+                GroupMetrics.NAMES.containsAll(given),
+                "The metrics are " + String.join(", ", GroupMetrics.NAMES) + '.');
+        Groups.update(
+                context,
+                RequestMembers.text(request, "AutoScalingGroupName"),
+                group -> {
+                    List<String> before =
+                            RequestMembers.texts(group.spec(), "EnabledMetrics.Metric");
+                    return group.configured(
+                            group.spec().toBuilder()
+                                    .enabledMetrics(
+                                            GroupMetrics.NAMES.stream()
+                                                    .filter(
+                                                            name ->
+                                                                    given.isEmpty()
+                                                                                    || given
+                                                                                            .contains(
+                                                                                                    name)
+                                                                            ? enable
+                                                                            : before.contains(name))
+                                                    .map(
+                                                            name ->
+                                                                    EnabledMetric.builder()
+                                                                            .metric(name)
+                                                                            .granularity("1Minute")
+                                                                            .build())
+                                                    .toList())
+                                    .build());
                 });
     }
 }

@@ -26,7 +26,9 @@ public final class Groups {
                             "autoscaling:autoScalingGroup",
                             "autoScalingGroup:",
                             Groups::find,
-                            scope -> AutoScalingState.groups(scope.state()).map(Groups::withTags),
+                            scope ->
+                                    AutoScalingState.visibleGroups(scope.state())
+                                            .map(Groups::withTags),
                             name -> AwsErrors.of(GROUPS.notFound(name)))
                     .namedBy("AutoScalingGroupName")
                     .resolvedBy(Groups::find, row -> row.model().spec().autoScalingGroupARN())

@@ -32,7 +32,7 @@ public final class MachineWrites {
     }
 
     private static Optional<StoredGroup> groupOf(View view, @Nullable String instanceId) {
-        return AutoScalingState.groups(view)
+        return AutoScalingState.visibleGroups(view)
                 .filter(
                         group ->
                                 group.machines().stream()

@@ -8,6 +8,7 @@ import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.GroupReconciler;
+import io.gantry.control.services.autoscaling.core.LaunchData;
 import io.gantry.control.services.autoscaling.core.Machine;
 import io.gantry.control.services.autoscaling.core.Machine.Phase;
 import io.gantry.control.services.autoscaling.core.MachineSpec;
@@ -129,11 +130,8 @@ public final class GroupController implements RegionLoop.Step {
                                                                 scope.region(),
                                                                 group.name(),
                                                                 machine,
-                                                                MachineSpecs.version(
-                                                                                scope.state(),
-                                                                                machine.spec()
-                                                                                        .template())
-                                                                        .launchTemplateData())
+                                                                LaunchData.of(
+                                                                        scope.state(), machine))
                                                         .thenRun(() -> {})
                                                 : provider.terminate(
                                                                 scope.region(),

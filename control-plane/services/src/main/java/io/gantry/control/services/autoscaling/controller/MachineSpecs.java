@@ -1,40 +1,36 @@
 package io.gantry.control.services.autoscaling.controller;
 
 import io.gantry.common.model.Resources;
-import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.autoscaling.core.LaunchData;
 import io.gantry.control.services.autoscaling.core.Machine;
 import io.gantry.control.services.autoscaling.core.MachineSpec;
+import io.gantry.control.services.autoscaling.core.SingleInstances;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.autoscaling.core.UserData;
 import io.gantry.control.services.ec2.core.InstanceTypes;
 import io.gantry.control.services.ec2.core.LaunchTemplateRows;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.autoscaling.model.InstancesDistribution;
 import software.amazon.awssdk.services.autoscaling.model.LaunchTemplateOverrides;
 import software.amazon.awssdk.services.autoscaling.model.LaunchTemplateSpecification;
-import software.amazon.awssdk.services.ec2.model.LaunchTemplate;
 import software.amazon.awssdk.services.ec2.model.LaunchTemplateVersion;
 import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 
 /**
- * Derives a group's next machine from its launch template. Invalid input throws {@link
+ * Derives a group's next machine from its launch data. Invalid input throws {@link
  * IllegalArgumentException}.
  */
 public final class MachineSpecs {
-    private static final int MAX_UNCOMPRESSED_BYTES = 1 << 20;
 
     private MachineSpecs() {}
 
@@ -63,43 +59,38 @@ public final class MachineSpecs {
                                                 group,
                                                 Objects.requireNonNullElse(
                                                         each.launchTemplateSpecification(), base),
-                                                each.instanceType()))
+                                                each.instanceRequirements() == null
+                                                        ? each.instanceType()
+                                                        : typeFor(each.instanceRequirements())))
                         .toList();
     }
 
     public static LaunchTemplateVersion version(View view, LaunchTemplateSpecification named) {
-        Resource<LaunchTemplate> template =
-                LaunchTemplateRows.find(view, named.launchTemplateId(), named.launchTemplateName());
-        LaunchTemplateVersion version =
-                template == null
-                        ? null
-                        : LaunchTemplateRows.version(view, template, named.version());
-        if (version == null) {
-            throw new IllegalArgumentException(
-                    "The specified launch template or its version does not exist.");
-        }
-        return version;
+        return LaunchTemplateRows.version(
+                view, named.launchTemplateId(), named.launchTemplateName(), named.version());
     }
 
     private static MachineSpec of(
             View view,
             StoredGroup group,
-            LaunchTemplateSpecification named,
+            @Nullable LaunchTemplateSpecification named,
             @Nullable String override) {
-        LaunchTemplateVersion version = version(view, named);
-        ResponseLaunchTemplateData data = version.launchTemplateData();
+        String configuration = group.spec().launchConfigurationName();
+        ResponseLaunchTemplateData data =
+                LaunchData.of(
+                        view,
+                        named,
+                        configuration,
+                        SingleInstances.owns(group) ? SingleInstances.instanceId(group) : "");
         String type = override == null ? data.instanceTypeAsString() : override;
+        if (type == null && data.instanceRequirements() != null) {
+            type = typeFor(data.instanceRequirements());
+        }
         if (type == null) {
             throw new IllegalArgumentException("The launch template must have an instance type.");
         }
-        Resources size = InstanceTypes.ALL.get(type);
-        if (size == null) {
-            throw new IllegalArgumentException(
-                    "The instance type "
-                            + type
-                            + " is not supported; DescribeInstanceTypes lists those that are.");
-        }
-        UserData userData = UserData.parse(text(Objects.requireNonNullElse(data.userData(), "")));
+        Resources size = InstanceTypes.get(type).size();
+        UserData userData = UserData.parse(UserDataText.decode(data.userData()));
         List<Machine> active = group.activeMachines();
         String zone = nextZone(group);
         var mixed = group.spec().mixedInstancesPolicy();
@@ -108,14 +99,24 @@ public final class MachineSpecs {
                         ? data.instanceMarketOptions() != null
                                 && "spot".equals(data.instanceMarketOptions().marketTypeAsString())
                         : isNextSpot(mixed.instancesDistribution(), active);
+        LaunchTemplateVersion version = named == null ? null : version(view, named);
         var template =
-                LaunchTemplateSpecification.builder()
-                        .launchTemplateId(version.launchTemplateId())
-                        .launchTemplateName(version.launchTemplateName())
-                        .version(version.versionNumber().toString())
-                        .build();
+                version == null
+                        ? null
+                        : LaunchTemplateSpecification.builder()
+                                .launchTemplateId(version.launchTemplateId())
+                                .launchTemplateName(version.launchTemplateName())
+                                .version(version.versionNumber().toString())
+                                .build();
         return new MachineSpec(
-                template, type, size, zone, spot, userData.cluster(), userData.attributes());
+                template,
+                configuration,
+                type,
+                size,
+                zone,
+                spot,
+                userData.cluster(),
+                userData.attributes());
     }
 
     /**
@@ -153,20 +154,15 @@ public final class MachineSpecs {
         return active.stream().filter(machine -> !machine.spec().spot()).count() >= onDemand;
     }
 
-    private static String text(String base64) {
-        byte[] bytes = Base64.getMimeDecoder().decode(base64);
-        if (bytes.length > 1 && bytes[0] == 0x1f && bytes[1] == (byte) 0x8b) {
-            try (var gzip = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
-                bytes = gzip.readNBytes(MAX_UNCOMPRESSED_BYTES + 1);
-            } catch (IOException damaged) {
-                throw new IllegalArgumentException("The user data is not valid gzip.", damaged);
-            }
-            if (bytes.length > MAX_UNCOMPRESSED_BYTES) {
-                throw new IllegalArgumentException(
-                        "The user data exceeds 1 MiB when it is decompressed.");
-            }
-        }
-        boolean utf16 = bytes.length > 1 && (bytes[0] ^ bytes[1]) == 1 && (bytes[0] | 1) == -1;
-        return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+    /** Of the requirements, only the minimum CPU and memory count. */
+    private static String typeFor(SdkPojo requirements) {
+        return InstanceTypes.atLeast(
+                        minimum(requirements, "VCpuCount"), minimum(requirements, "MemoryMiB"))
+                .name();
+    }
+
+    private static int minimum(SdkPojo requirements, String member) {
+        return (Integer)
+                RequestMembers.values(requirements, member + ".Min").stream().findFirst().orElse(0);
     }
 }

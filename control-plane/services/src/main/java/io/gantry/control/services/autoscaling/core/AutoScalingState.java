@@ -8,6 +8,7 @@ import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.autoscaling.model.LaunchConfiguration;
 
 /** Declares the state of EC2 Auto Scaling. A group's id is its name. */
 public final class AutoScalingState {
@@ -28,12 +29,34 @@ public final class AutoScalingState {
                     .quota(500, "LimitExceeded")
                     .build();
 
+    /** By name. */
+    public static final ResourceType<LaunchConfiguration> CONFIGURATIONS =
+            ResourceType.of(
+                            "autoscaling.launchConfigurations",
+                            LaunchConfiguration.class,
+                            name ->
+                                    new Rejected(
+                                            "ValidationError",
+                                            "Launch configuration name not found - " + name))
+                    .duplicate(
+                            name ->
+                                    new Rejected(
+                                            "AlreadyExists",
+                                            "Launch Configuration by this name already exists - "
+                                                    + name))
+                    .quota(200, "LimitExceeded")
+                    .build();
+
+    /** The feature level of launch configurations, weights, hooks and policies. */
+    public static final int LEVEL = 3;
+
     private static final String NAME_MARKER = ":autoScalingGroupName/";
 
     private AutoScalingState() {}
 
     public static void declare(Schema.Builder schema) {
         GROUPS.declare(schema);
+        CONFIGURATIONS.declare(schema);
     }
 
     public static boolean hasGroups(View view) {
@@ -42,6 +65,11 @@ public final class AutoScalingState {
 
     public static Stream<StoredGroup> groups(View view) {
         return GROUPS.list(view, "").map(Resource::model);
+    }
+
+    /** Without the groups of single instances. */
+    public static Stream<StoredGroup> visibleGroups(View view) {
+        return groups(view).filter(group -> !SingleInstances.owns(group));
     }
 
     /** The group of a name or ARN; null if it is none of this account and region. */
@@ -54,6 +82,7 @@ public final class AutoScalingState {
                                 ? nameOrArn
                                 : nameOrArn.substring(marker + NAME_MARKER.length()));
         return row == null
+                        || SingleInstances.owns(row.model())
                         || (marker >= 0
                                 && !row.model().spec().autoScalingGroupARN().equals(nameOrArn))
                 ? null

@@ -51,11 +51,16 @@ public record GroupReconciler(
                 }
                 yield called ? enter(group, machine, Phase.JOINING) : group;
             }
-            case JOINING -> {
+            case JOINING, AWAITING_CLUSTER -> {
+                if (health == Health.NO_CLUSTER) {
+                    // The time is renewed, so that half the timeout is left once the cluster
+                    // exists.
+                    yield machine.phase() == Phase.JOINING || elapsed > joinTimeout.toMillis() / 2
+                            ? launched(group, machine, Phase.AWAITING_CLUSTER)
+                            : group;
+                }
                 if (health != Health.UNREGISTERED) {
-                    yield enter(group, machine, Phase.IN_SERVICE)
-                            .launchSucceeded()
-                            .finished(machine.activityId(), SUCCESSFUL, null, nowMillis);
+                    yield launched(group, machine, Phase.IN_SERVICE);
                 }
                 yield elapsed < joinTimeout.toMillis()
                         ? group
@@ -74,7 +79,7 @@ public record GroupReconciler(
                                         machine,
                                         "The instance received a Spot interruption notice.",
                                         nowMillis);
-                        case LOST, UNREGISTERED ->
+                        case LOST, UNREGISTERED, NO_CLUSTER ->
                                 group.isSuspended("ReplaceUnhealthy")
                                                 || group.isSuspended("HealthCheck")
                                                 || group.isSuspended("Terminate")
@@ -86,7 +91,10 @@ public record GroupReconciler(
                     };
             case DRAINING ->
                     status == null
-                                    || status.drained()
+                                    || (status.drained()
+                                            && (status.tasks() == 0
+                                                    || health == Health.LOST
+                                                    || elapsed >= group.automation().drainMillis()))
                                     || elapsed >= MAX_DRAIN.toMillis()
                                     || group.deleting()
                             ? enter(group, machine, Phase.TERMINATING)
@@ -110,6 +118,12 @@ public record GroupReconciler(
         return group.with(machine.entering(phase, nowMillis, machine.activityId()));
     }
 
+    private StoredGroup launched(StoredGroup group, Machine machine, Phase phase) {
+        return enter(group, machine, phase)
+                .launchSucceeded()
+                .finished(machine.activityId(), SUCCESSFUL, null, nowMillis);
+    }
+
     private StoredGroup failed(StoredGroup group, Machine machine, String message) {
         return group.finished(machine.activityId(), FAILED, message, nowMillis)
                 .launchFailed(nowMillis)
@@ -121,7 +135,7 @@ public record GroupReconciler(
      */
     private StoredGroup scaleIn(StoredGroup before) {
         List<Machine> active = before.activeMachines();
-        int surplus = active.size() - before.spec().desiredCapacity();
+        int surplus = before.capacity() - before.spec().desiredCapacity();
         if (surplus <= 0 || before.isSuspended("Terminate")) {
             return before;
         }
@@ -130,9 +144,12 @@ public record GroupReconciler(
                 active.stream()
                         .filter(each -> before.deleting() || !each.protectedFromScaleIn())
                         .sorted(Comparator.comparingInt(this::load))
-                        .limit(surplus)
                         .toList()) {
-            group = group.terminating(machine, group.cause(), nowMillis);
+            int weight = before.weightOf(machine.spec());
+            if (weight <= surplus) {
+                surplus -= weight;
+                group = group.terminating(machine, group.cause(), nowMillis);
+            }
         }
         return group;
     }
@@ -157,15 +174,16 @@ public record GroupReconciler(
     private StoredGroup scaleOut(StoredGroup before) {
         if (nowMillis < before.retryAtMillis()
                 || before.isSuspended("Launch")
-                || awaitsTerminations(before)) {
+                || awaitsTerminations(before)
+                || (SingleInstances.owns(before) && before.sequence() > 0)) {
             return before;
         }
         int desired = before.spec().desiredCapacity();
-        int active = before.activeMachines().size();
+        int active = before.capacity();
         String cause =
                 "%s The group has %d of %d instances.".formatted(before.cause(), active, desired);
         StoredGroup group = before;
-        for (int i = 0; i < Math.min(desired - active, MAX_LAUNCHES_PER_STEP); i++) {
+        for (int i = 0; i < MAX_LAUNCHES_PER_STEP && group.capacity() < desired; i++) {
             MachineSpec spec;
             try {
                 spec = nextSpec.apply(group);
@@ -176,7 +194,11 @@ public record GroupReconciler(
                         .launchFailed(nowMillis);
             }
             String id =
-                    Ec2Ids.derive("i", group.sequence() + "/" + group.spec().autoScalingGroupARN());
+                    SingleInstances.owns(group)
+                            ? SingleInstances.instanceId(group)
+                            : Ec2Ids.derive(
+                                    "i",
+                                    group.sequence() + "/" + group.spec().autoScalingGroupARN());
             group = group.begun("Launching a new EC2 instance: " + id, cause, nowMillis);
             var machine =
                     new Machine(

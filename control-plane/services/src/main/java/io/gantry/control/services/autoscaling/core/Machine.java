@@ -22,6 +22,8 @@ public record Machine(
     public enum Phase {
         LAUNCHING,
         JOINING,
+        /** It runs, and its cluster did not exist at {@code sinceMillis}. */
+        AWAITING_CLUSTER,
         IN_SERVICE,
         DRAINING,
         TERMINATING

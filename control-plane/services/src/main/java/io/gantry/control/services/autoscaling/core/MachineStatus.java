@@ -13,6 +13,8 @@ public record MachineStatus(Health health, int tasks, boolean drained) {
     /** The state of its container instance. */
     public enum Health {
         UNREGISTERED,
+        /** It cannot register, because its cluster does not exist. */
+        NO_CLUSTER,
         HEALTHY,
         INTERRUPTED,
         LOST

@@ -3,6 +3,7 @@ package io.gantry.control.services.autoscaling.core;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -29,7 +30,8 @@ public record StoredGroup(
         String cause,
         long sequence,
         int failures,
-        long retryAtMillis) {
+        long retryAtMillis,
+        GroupAutomation automation) {
     /** The status of a group that is deleted once its machines are terminated. */
     public static final String DELETING = "Delete in progress";
 
@@ -41,6 +43,7 @@ public record StoredGroup(
     public StoredGroup {
         machines = List.copyOf(machines);
         activities = List.copyOf(activities);
+        automation = Objects.requireNonNullElse(automation, GroupAutomation.NONE);
     }
 
     public static StoredGroup created(AutoScalingGroup spec) {
@@ -53,7 +56,8 @@ public record StoredGroup(
                         + '.',
                 0,
                 0,
-                0);
+                0,
+                GroupAutomation.NONE);
     }
 
     public String name() {
@@ -74,6 +78,38 @@ public record StoredGroup(
         return machines.stream().filter(Machine::active).toList();
     }
 
+    /** The units of the desired capacity that a machine provides. */
+    public int weightOf(MachineSpec machine) {
+        var mixed = spec.mixedInstancesPolicy();
+        return mixed == null
+                ? 1
+                : mixed.launchTemplate().overrides().stream()
+                        .filter(
+                                each ->
+                                        machine.instanceType().equals(each.instanceType())
+                                                && each.weightedCapacity() != null)
+                        .mapToInt(each -> Integer.parseInt(each.weightedCapacity()))
+                        .findFirst()
+                        .orElse(1);
+    }
+
+    /** The weight of the active machines. */
+    public int capacity() {
+        return activeMachines().stream().mapToInt(machine -> weightOf(machine.spec())).sum();
+    }
+
+    public StoredGroup withAutomation(GroupAutomation changed) {
+        return new StoredGroup(
+                spec, machines, activities, cause, sequence, failures, retryAtMillis, changed);
+    }
+
+    /** Terminates the machines, after which the controller removes the group. */
+    public StoredGroup markedForDeletion() {
+        StoredGroup empty = resized(0, "A user request to delete the group");
+        return empty.configured(
+                empty.spec().toBuilder().minSize(0).maxSize(0).status(DELETING).build());
+    }
+
     public Map<String, String> tags() {
         var tags = new TreeMap<String, String>();
         spec.tags().forEach(tag -> tags.put(tag.key(), tag.value()));
@@ -82,7 +118,8 @@ public record StoredGroup(
 
     /** With another configuration, which may repair failed launches: they are retried at once. */
     public StoredGroup configured(AutoScalingGroup next) {
-        return new StoredGroup(next, machines, activities, cause, sequence, failures, 0);
+        return new StoredGroup(
+                next, machines, activities, cause, sequence, failures, 0, automation);
     }
 
     /**
@@ -102,7 +139,8 @@ public record StoredGroup(
                 why,
                 sequence,
                 failures,
-                retryAtMillis);
+                retryAtMillis,
+                automation);
     }
 
     /** Replaces the machine of the same id. */
@@ -129,7 +167,8 @@ public record StoredGroup(
     }
 
     StoredGroup withMachines(List<Machine> next) {
-        return new StoredGroup(spec, next, activities, cause, sequence, failures, retryAtMillis);
+        return new StoredGroup(
+                spec, next, activities, cause, sequence, failures, retryAtMillis, automation);
     }
 
     StoredGroup launchFailed(long nowMillis) {
@@ -140,11 +179,12 @@ public record StoredGroup(
                 cause,
                 sequence,
                 failures + 1,
-                nowMillis + (FIRST_RETRY_MILLIS << Math.min(failures, MAX_RETRY_DOUBLINGS)));
+                nowMillis + (FIRST_RETRY_MILLIS << Math.min(failures, MAX_RETRY_DOUBLINGS)),
+                automation);
     }
 
     StoredGroup launchSucceeded() {
-        return new StoredGroup(spec, machines, activities, cause, sequence, 0, 0);
+        return new StoredGroup(spec, machines, activities, cause, sequence, 0, 0, automation);
     }
 
     String newestActivityId() {
@@ -174,7 +214,8 @@ public record StoredGroup(
                 cause,
                 sequence + 1,
                 failures,
-                retryAtMillis);
+                retryAtMillis,
+                automation);
     }
 
     StoredGroup finished(
@@ -206,7 +247,8 @@ public record StoredGroup(
                                                 ? each.copy(change)
                                                 : each)
                         .toList();
-        return new StoredGroup(spec, machines, next, cause, sequence, failures, retryAtMillis);
+        return new StoredGroup(
+                spec, machines, next, cause, sequence, failures, retryAtMillis, automation);
     }
 
     private static String truncated(String text) {

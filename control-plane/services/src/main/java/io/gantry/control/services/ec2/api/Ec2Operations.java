@@ -60,6 +60,15 @@ public final class Ec2Operations {
         InstanceTypeReads.serve(ec2);
         EbsVolumes.serve(ec2, zones);
         EbsSnapshots.serve(ec2);
+        Regions.serve(ec2);
+        Images.serve(ec2);
+        PrefixLists.serve(ec2);
+        KeyPairs.serve(ec2);
+        FlowLogs.serve(ec2);
+        Ipv6Ranges.serve(ec2);
+        Peerings.serve(ec2);
+        InstanceLaunches.serve(ec2);
+        InstanceAttributes.serve(ec2);
         Tags.serve(ec2);
         Ec2Resources.all()
                 .forEach(
@@ -114,14 +123,19 @@ public final class Ec2Operations {
             BiConsumer<Edit, Q> plan,
             BiFunction<Scope, List<String>, SdkPojo> respond) {
 
-        Operation<Q> operation =
-                service.write(
-                        type,
-                        (context, request) -> {
-                            List<String> results = commit(context, request, plan);
-                            return respond.apply(Scope.current(context), results);
-                        });
-        return Members.declare(operation, members);
+        return handles(
+                type,
+                members,
+                (context, request) -> {
+                    List<String> results = commit(context, request, plan);
+                    return respond.apply(Scope.current(context), results);
+                });
+    }
+
+    /** Serves a write whose handler calls {@link #commit} itself. */
+    <Q extends SdkPojo> Operation<Q> handles(
+            Class<Q> type, String members, BiFunction<RequestContext, Q, SdkPojo> handler) {
+        return Members.declare(service.write(type, handler), members);
     }
 
     /**
@@ -155,7 +169,7 @@ public final class Ec2Operations {
                 .tagsIn("TagSpecifications.Tags");
     }
 
-    private static <Q extends SdkPojo> List<String> commit(
+    static <Q extends SdkPojo> List<String> commit(
             RequestContext context, Q request, BiConsumer<Edit, Q> plan) {
         if (context.state().level() < LEVEL) {
             throw UNSUPPORTED.apply(

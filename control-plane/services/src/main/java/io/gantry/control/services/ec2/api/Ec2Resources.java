@@ -19,6 +19,7 @@ import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.LaunchTemplateRows;
+import io.gantry.control.services.ec2.core.StoredInstance;
 import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.VpcConfig;
 import java.util.ArrayList;
@@ -32,7 +33,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.Address;
+import software.amazon.awssdk.services.ec2.model.EgressOnlyInternetGateway;
+import software.amazon.awssdk.services.ec2.model.FlowLog;
 import software.amazon.awssdk.services.ec2.model.InternetGateway;
+import software.amazon.awssdk.services.ec2.model.KeyPairInfo;
 import software.amazon.awssdk.services.ec2.model.LaunchTemplate;
 import software.amazon.awssdk.services.ec2.model.NatGateway;
 import software.amazon.awssdk.services.ec2.model.NetworkAcl;
@@ -41,6 +45,7 @@ import software.amazon.awssdk.services.ec2.model.SecurityGroup;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 import software.amazon.awssdk.services.ec2.model.Subnet;
 import software.amazon.awssdk.services.ec2.model.VpcEndpoint;
+import software.amazon.awssdk.services.ec2.model.VpcPeeringConnection;
 
 /** Declares the resources of EC2. The prefix of an id tells its type. */
 final class Ec2Resources {
@@ -71,6 +76,22 @@ final class Ec2Resources {
             declare(Ec2State.INTERFACES, "network-interface");
     static final ApiResource<LaunchTemplate> TEMPLATE =
             declare(LaunchTemplateRows.TEMPLATES, "launch-template", "LaunchTemplateId");
+    static final ApiResource<EgressOnlyInternetGateway> EGRESS_GATEWAY =
+            declare(
+                    Ec2State.EGRESS_GATEWAYS,
+                    "egress-only-internet-gateway",
+                    "EgressOnlyInternetGatewayId");
+    static final ApiResource<VpcPeeringConnection> PEERING =
+            declare(Ec2State.PEERINGS, "vpc-peering-connection", "VpcPeeringConnectionId");
+    static final ApiResource<FlowLog> FLOW_LOG =
+            declare(Ec2State.FLOW_LOGS, "vpc-flow-log", "FlowLogIds");
+    static final ApiResource<KeyPairInfo> KEY_PAIR =
+            declare(Ec2State.KEY_PAIRS, "key-pair", "KeyName", "KeyPairId")
+                    .foundBy(
+                            (scope, name) -> KeyPairs.find(scope.state(), name),
+                            row -> row.model().keyName());
+    static final ApiResource<StoredInstance> INSTANCE =
+            declare(Ec2State.INSTANCES, "instance", "InstanceId", "InstanceIds");
     static final ApiResource<EbsVolume> VOLUME = declare(EbsState.VOLUMES, "volume", "VolumeId");
     static final ApiResource<EbsSnapshot> SNAPSHOT =
             declare(EbsState.SNAPSHOTS, "snapshot", "SnapshotId").arnWithoutAccount();

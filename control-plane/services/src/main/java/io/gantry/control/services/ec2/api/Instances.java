@@ -1,10 +1,15 @@
 package io.gantry.control.services.ec2.api;
 
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.Ec2Ids;
+import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.ec2.core.StoredInstance;
+import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.DescribeInstancesRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeInstancesResponse;
 import software.amazon.awssdk.services.ec2.model.Instance;
@@ -39,6 +44,9 @@ final class Instances {
                                             wanted.isEmpty()
                                                     || wanted.contains(instance.instanceId()))
                             .forEach(instance -> found.put(instance.instanceId(), instance));
+                    scope.all(Ec2State.INSTANCES)
+                            .filter(row -> wanted.isEmpty() || wanted.contains(row.id()))
+                            .forEach(row -> found.put(row.id(), render(row, found.get(row.id()))));
                     wanted.removeIf(found::containsKey);
                     if (!wanted.isEmpty()) {
                         throw AwsErrors.of(
@@ -64,5 +72,14 @@ final class Instances {
                             .nextToken(page.nextToken())
                             .build();
                 });
+    }
+
+    /** A single instance, with the address of its host if it has one. */
+    static Instance render(Resource<StoredInstance> row, @Nullable Instance host) {
+        return row.model().instance().toBuilder()
+                .privateIpAddress(host == null ? null : host.privateIpAddress())
+                .launchTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                .tags(Tags.of(row))
+                .build();
     }
 }

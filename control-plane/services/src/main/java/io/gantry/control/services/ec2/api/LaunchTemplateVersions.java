@@ -122,7 +122,7 @@ final class LaunchTemplateVersions {
         return idOf(version);
     }
 
-    private static void validateUserData(String base64) {
+    static void validateUserData(String base64) {
         int length;
         try {
             length = Base64.getDecoder().decode(base64.replaceAll("\\s", "")).length;

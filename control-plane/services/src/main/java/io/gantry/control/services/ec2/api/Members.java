@@ -20,7 +20,8 @@ final class Members {
                     "MaxResults",
                     "NextToken",
                     "TagSpecifications",
-                    "ClientToken");
+                    "ClientToken",
+                    "IncludeManagedResources");
 
     private Members() {}
 

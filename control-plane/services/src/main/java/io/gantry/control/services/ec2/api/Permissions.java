@@ -1,10 +1,10 @@
 package io.gantry.control.services.ec2.api;
 
 import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
-import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
 import static io.gantry.control.services.ec2.core.Ec2State.GROUPS;
 
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.services.ec2.core.Routing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.IpPermission;
 import software.amazon.awssdk.services.ec2.model.IpRange;
 import software.amazon.awssdk.services.ec2.model.Ipv6Range;
+import software.amazon.awssdk.services.ec2.model.PrefixListId;
 import software.amazon.awssdk.services.ec2.model.SecurityGroup;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 import software.amazon.awssdk.services.ec2.model.UserIdGroupPair;
@@ -35,7 +36,7 @@ final class Permissions {
     static List<SecurityGroupRule> split(
             Scope scope, Resource<SecurityGroup> group, boolean egress, IpPermission permission) {
         if (!permission.prefixListIds().isEmpty()) {
-            throw UNSUPPORTED.apply("Gantry does not support prefix lists.");
+            scope.requireUpgraded();
         }
         SecurityGroupRule traffic =
                 traffic(permission).groupId(group.id()).isEgress(egress).build();
@@ -60,6 +61,16 @@ final class Permissions {
                                         described(traffic, range.description())
                                                 .cidrIpv6(ipv6(String.valueOf(range.cidrIpv6())))
                                                 .build()));
+        for (PrefixListId list : permission.prefixListIds()) {
+            Ec2Errors.require(
+                    String.valueOf(list.prefixListId()).matches("pl-[0-9a-f]{8,17}"),
+                    "InvalidPrefixListId.Malformed",
+                    "The prefix list ID is malformed.");
+            rules.add(
+                    described(traffic, list.description())
+                            .prefixListId(list.prefixListId())
+                            .build());
+        }
         permission
                 .userIdGroupPairs()
                 .forEach(
@@ -137,7 +148,8 @@ final class Permissions {
                         ? SecurityGroups.byName(scope, vpcId, String.valueOf(pair.groupName()))
                         : scope.get(GROUPS, pair.groupId());
         Ec2Errors.require(
-                peer.model().vpcId().equals(vpcId),
+                peer.model().vpcId().equals(vpcId)
+                        || Routing.peers(scope.view(), vpcId).containsValue(peer.model().vpcId()),
                 "InvalidGroup.NotFound",
                 "You have specified two resources that belong to different networks.");
         return peer.id();
@@ -165,7 +177,18 @@ final class Permissions {
     private static IpPermission permission(List<SecurityGroupRule> rules, String account) {
         SecurityGroupRule first = rules.getFirst();
         var permission =
-                IpPermission.builder().ipProtocol(first.ipProtocol()).prefixListIds(List.of());
+                IpPermission.builder()
+                        .ipProtocol(first.ipProtocol())
+                        .prefixListIds(
+                                rules.stream()
+                                        .filter(rule -> rule.prefixListId() != null)
+                                        .map(
+                                                rule ->
+                                                        PrefixListId.builder()
+                                                                .prefixListId(rule.prefixListId())
+                                                                .description(rule.description())
+                                                                .build())
+                                        .toList());
         if (Character.isLetter(first.ipProtocol().charAt(0))) {
             permission.fromPort(first.fromPort()).toPort(first.toPort());
         }

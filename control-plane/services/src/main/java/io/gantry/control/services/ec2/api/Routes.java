@@ -9,10 +9,13 @@ import static io.gantry.control.services.ec2.core.Ec2State.ROUTE_TABLES;
 import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 
 import io.gantry.common.model.IpRange;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.ec2.core.Routing;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.CreateRouteRequest;
 import software.amazon.awssdk.services.ec2.model.DeleteRouteRequest;
 import software.amazon.awssdk.services.ec2.model.ReplaceRouteRequest;
@@ -22,107 +25,150 @@ import software.amazon.awssdk.services.ec2.model.RouteState;
 import software.amazon.awssdk.services.ec2.model.RouteTable;
 
 /**
- * Serves the operations on routes. Workers enforce only a default route, so a table stores no
- * other.
+ * Serves the operations on routes. Of IPv4 routes, workers enforce the default one and those to
+ * peers, so a table stores no other.
  */
 final class Routes {
+    private static final int MAX_ROUTES = 100;
     private static final String MEMBERS =
-            "RouteTableId! DestinationCidrBlock! GatewayId NatGatewayId";
+            "RouteTableId! GatewayId NatGatewayId VpcPeeringConnectionId";
 
     private Routes() {}
 
     static void serve(Ec2Operations ec2) {
-        ec2.writes(CreateRouteRequest.class, MEMBERS, Routes::create)
-                .on(ROUTE_TABLE)
-                .restricts("DestinationCidrBlock", IpRange.ANYWHERE);
-        ec2.writes(ReplaceRouteRequest.class, MEMBERS, Routes::replaceRoute)
-                .on(ROUTE_TABLE)
-                .restricts("DestinationCidrBlock", IpRange.ANYWHERE);
+        for (Operation<?> operation :
+                List.of(
+                        ec2.writes(CreateRouteRequest.class, MEMBERS, Routes::add),
+                        ec2.writes(
+                                ReplaceRouteRequest.class,
+                                MEMBERS,
+                                (edit, request) -> {
+                                    remove(edit, request);
+                                    add(edit, request);
+                                }))) {
+            operation
+                    .on(ROUTE_TABLE)
+                    .restricts(
+                            "DestinationCidrBlock",
+                            IpRange.ANYWHERE + ", unless the target is a peering connection")
+                    .withoutEffectBecause(
+                            Ipv6Ranges.REASON,
+                            "DestinationIpv6CidrBlock",
+                            "EgressOnlyInternetGatewayId");
+        }
         ec2.writes(
                         DeleteRouteRequest.class,
-                        "RouteTableId! DestinationCidrBlock!",
-                        (edit, request) -> {
-                            requireRoute(
-                                    edit, request.routeTableId(), request.destinationCidrBlock());
-                            store(edit, request.routeTableId(), List.of());
-                        })
+                        "RouteTableId! DestinationCidrBlock DestinationIpv6CidrBlock",
+                        Routes::remove)
                 .on(ROUTE_TABLE);
     }
 
-    private static void replaceRoute(Edit edit, ReplaceRouteRequest request) {
-        requireRoute(edit, request.routeTableId(), request.destinationCidrBlock());
-        store(
-                edit,
-                request.routeTableId(),
-                List.of(
-                        route(
-                                edit,
-                                request.routeTableId(),
-                                request.gatewayId(),
-                                request.natGatewayId())));
-    }
-
-    private static void create(Edit edit, CreateRouteRequest request) {
-        List<Route> existing = edit.model(ROUTE_TABLES, request.routeTableId()).routes();
-        if (Ec2Errors.cidr(request.destinationCidrBlock()).prefix() != 0) {
-            throw UNSUPPORTED.apply(
-                    "Gantry supports only routes with the destination " + IpRange.ANYWHERE);
+    /** The canonical destination of a request or route. */
+    private static String destination(SdkPojo route) {
+        String ipv4 = RequestMembers.text(route, "DestinationCidrBlock");
+        String ipv6 = RequestMembers.text(route, "DestinationIpv6CidrBlock");
+        if (ipv4.isEmpty() && ipv6.isEmpty()) {
+            throw Ec2Errors.missing("DestinationCidrBlock");
         }
-        List<Route> routes =
-                List.of(
-                        route(
-                                edit,
-                                request.routeTableId(),
-                                request.gatewayId(),
-                                request.natGatewayId()));
-        Ec2Errors.require(
-                existing.isEmpty() || existing.equals(routes),
-                "RouteAlreadyExists",
-                "The route identified by " + IpRange.ANYWHERE + " already exists.");
-        store(edit, request.routeTableId(), routes);
+        INVALID.unless(ipv4.isEmpty() || ipv6.isEmpty(), "A route has one destination.");
+        return ipv6.isEmpty() ? Ec2Errors.cidr(ipv4).toString() : Permissions.ipv6(ipv6);
     }
 
-    private static void requireRoute(Edit edit, String tableId, String destination) {
-        Ec2Errors.require(
-                !edit.model(ROUTE_TABLES, tableId).routes().isEmpty()
-                        && Ec2Errors.cidr(destination).prefix() == 0,
-                "InvalidRoute.NotFound",
-                "no route with destination-cidr-block "
-                        + destination
-                        + " in route table "
-                        + tableId);
+    private static void add(Edit edit, SdkPojo request) {
+        String tableId = RequestMembers.text(request, "RouteTableId");
+        String destination = destination(request);
+        Route added = route(edit, tableId, destination, request);
+        edit.update(
+                ROUTE_TABLES,
+                tableId,
+                table -> {
+                    List<Route> others = Edit.minus(table.routes(), added::equals);
+                    Ec2Errors.require(
+                            others.stream().map(Routes::destination).noneMatch(destination::equals),
+                            "RouteAlreadyExists",
+                            "The route identified by " + destination + " already exists.");
+                    Ec2Errors.require(
+                            others.size() < MAX_ROUTES,
+                            "RouteLimitExceeded",
+                            "A route table can have at most %d routes.".formatted(MAX_ROUTES));
+                    return table.toBuilder().routes(Edit.plus(others, added)).build();
+                });
     }
 
-    private static void store(Edit edit, String tableId, List<Route> routes) {
-        edit.update(ROUTE_TABLES, tableId, table -> table.toBuilder().routes(routes).build());
+    private static void remove(Edit edit, SdkPojo request) {
+        String tableId = RequestMembers.text(request, "RouteTableId");
+        String destination = destination(request);
+        edit.update(
+                ROUTE_TABLES,
+                tableId,
+                table -> {
+                    List<Route> kept =
+                            Edit.minus(
+                                    table.routes(),
+                                    route -> destination(route).equals(destination));
+                    Ec2Errors.require(
+                            kept.size() < table.routes().size(),
+                            "InvalidRoute.NotFound",
+                            "no route with destination-cidr-block %s in route table %s"
+                                    .formatted(destination, tableId));
+                    return table.toBuilder().routes(kept).build();
+                });
     }
 
-    /** As in AWS, GatewayId may name a NAT gateway. */
-    private static Route route(
-            Edit edit, String tableId, @Nullable String gatewayId, @Nullable String natGatewayId) {
+    /** As in AWS, GatewayId may name any kind of target. */
+    private static Route route(Edit edit, String tableId, String destination, SdkPojo request) {
+        String vpcId = edit.model(ROUTE_TABLES, tableId).vpcId();
         List<String> targets =
-                Stream.concat(Stream.ofNullable(gatewayId), Stream.ofNullable(natGatewayId))
-                        .toList();
+                RequestMembers.texts(
+                        request,
+                        "GatewayId",
+                        "NatGatewayId",
+                        "VpcPeeringConnectionId",
+                        "EgressOnlyInternetGatewayId");
         Ec2Errors.require(
                 targets.size() == 1,
                 "InvalidParameterCombination",
-                "The request must contain exactly one of GatewayId and NatGatewayId.");
+                "The request must contain exactly one target, such as GatewayId or NatGatewayId.");
         String target = targets.getFirst();
-        String vpcId = edit.model(ROUTE_TABLES, tableId).vpcId();
-        boolean nat = natGatewayId != null || target.startsWith("nat-");
-        boolean sameVpc =
-                nat
-                        ? edit.model(NAT_GATEWAYS, target).vpcId().equals(vpcId)
-                        : InternetGateways.isAttached(edit.model(INTERNET_GATEWAYS, target), vpcId);
+        boolean ipv6 = destination.contains(":");
+        UNSUPPORTED.unless(
+                ipv6 || target.startsWith("pcx-") != destination.equals(IpRange.ANYWHERE),
+                "Gantry supports only routes with the destination %s, and narrower ones to a peering connection."
+                        .formatted(IpRange.ANYWHERE));
+        if (ipv6) {
+            edit.scope().requireUpgraded();
+        }
+        var route =
+                ipv6
+                        ? Route.builder().destinationIpv6CidrBlock(destination)
+                        : Route.builder().destinationCidrBlock(destination);
+        boolean sameVpc;
+        if (target.startsWith("nat-") || RequestMembers.valueOf(request, "NatGatewayId") != null) {
+            sameVpc = edit.model(NAT_GATEWAYS, target).vpcId().equals(vpcId);
+            route.natGatewayId(target);
+        } else if (target.startsWith("pcx-")) {
+            sameVpc =
+                    edit.scope()
+                            .get(Ec2State.PEERINGS, target)
+                            .references()
+                            .contains(VPCS.reference(vpcId));
+            route.vpcPeeringConnectionId(target);
+        } else if (ipv6 && target.startsWith("eigw-")) {
+            sameVpc =
+                    edit.scope()
+                            .get(Ec2State.EGRESS_GATEWAYS, target)
+                            .references()
+                            .contains(VPCS.reference(vpcId));
+            route.egressOnlyInternetGatewayId(target);
+        } else {
+            sameVpc = InternetGateways.isAttached(edit.model(INTERNET_GATEWAYS, target), vpcId);
+            route.gatewayId(target);
+        }
         INVALID.unless(
                 sameVpc,
-                "route table "
-                        + tableId
-                        + " and network gateway "
-                        + target
-                        + " belong to different networks");
-        var route = Route.builder().destinationCidrBlock(IpRange.ANYWHERE);
-        return (nat ? route.natGatewayId(target) : route.gatewayId(target)).build();
+                "route table %s and network gateway %s belong to different networks"
+                        .formatted(tableId, target));
+        return route.build();
     }
 
     /** The local routes of the VPC, then the stored ones. */

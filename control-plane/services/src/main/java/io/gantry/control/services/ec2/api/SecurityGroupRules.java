@@ -71,7 +71,8 @@ final class SecurityGroupRules {
                         SecurityGroupRules::authorizeSecurityGroupIngressResponse)
                 .alsoNeeds(Ec2Resources::tagsNewRules)
                 .on(GROUP, Ec2Resources::groupIds)
-                .rejectsInHandler("IpPermissions.PrefixListIds");
+                .withoutEffectBecause(
+                        "a prefix list matches no traffic", "IpPermissions.PrefixListIds");
         ec2.writes(
                         AuthorizeSecurityGroupEgressRequest.class,
                         MEMBERS,
@@ -79,7 +80,8 @@ final class SecurityGroupRules {
                         SecurityGroupRules::authorizeSecurityGroupEgressResponse)
                 .alsoNeeds(Ec2Resources::tagsNewRules)
                 .on(GROUP)
-                .rejectsInHandler("IpPermissions.PrefixListIds");
+                .withoutEffectBecause(
+                        "a prefix list matches no traffic", "IpPermissions.PrefixListIds");
         ec2.writes(
                         RevokeSecurityGroupIngressRequest.class,
                         MEMBERS,

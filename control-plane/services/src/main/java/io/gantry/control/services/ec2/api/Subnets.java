@@ -23,6 +23,7 @@ import software.amazon.awssdk.services.ec2.model.HostnameType;
 import software.amazon.awssdk.services.ec2.model.ModifySubnetAttributeRequest;
 import software.amazon.awssdk.services.ec2.model.PrivateDnsNameOptionsOnLaunch;
 import software.amazon.awssdk.services.ec2.model.Subnet;
+import software.amazon.awssdk.services.ec2.model.SubnetIpv6CidrBlockAssociation;
 import software.amazon.awssdk.services.ec2.model.SubnetState;
 
 /** Serves the operations on subnets. */
@@ -33,6 +34,10 @@ final class Subnets {
                     Subnets::render,
                     new Filters<Subnet>("subnet-id", Subnet::subnetId, Subnet::tags)
                             .on("vpc-id", Subnet::vpcId)
+                            .any(
+                                    "ipv6-cidr-block-association.association-id",
+                                    Subnet::ipv6CidrBlockAssociationSet,
+                                    SubnetIpv6CidrBlockAssociation::associationId)
                             .on("cidr cidr-block cidrBlock", Subnet::cidrBlock)
                             .on("availability-zone availabilityZone", Subnet::availabilityZone)
                             .on(
@@ -57,7 +62,8 @@ final class Subnets {
                                 CreateSubnetResponse.builder()
                                         .subnet(LISTING.one(scope, id))
                                         .build())
-                .alsoNeeds(onIds("VpcId"));
+                .alsoNeeds(onIds("VpcId"))
+                .withoutEffectBecause(Ipv6Ranges.REASON, "Ipv6CidrBlock");
         ec2.writes(DeleteSubnetRequest.class, "SubnetId!", Subnets::delete).on(SUBNET);
         ec2.writes(
                         ModifySubnetAttributeRequest.class,
@@ -68,6 +74,11 @@ final class Subnets {
                                         request.subnetId(),
                                         subnet -> modified(subnet, request)))
                 .on(SUBNET)
+                .withoutEffectBecause(
+                        Ipv6Ranges.REASON,
+                        "AssignIpv6AddressOnCreation",
+                        "EnableDns64",
+                        "EnableResourceNameDnsAAAARecordOnLaunch")
                 .withoutEffect(
                         "PrivateDnsHostnameTypeOnLaunch", "EnableResourceNameDnsARecordOnLaunch");
         ec2.lists(DescribeSubnetsRequest.class, "SubnetIds", LISTING, "Subnets");
@@ -103,14 +114,20 @@ final class Subnets {
                                 Stream.ofNullable(request.availabilityZoneId()).toList())
                         .getFirst()
                         .zoneName();
-        edit.create(
+        Resource<Subnet> row =
                 VpcRows.subnet(
                         scope.context().region(),
                         id,
                         request.vpcId(),
                         range.toString(),
                         zone,
-                        false));
+                        false);
+        edit.create(
+                request.ipv6CidrBlock() == null
+                        ? row
+                        : row.withModel(
+                                Ipv6Ranges.withRange(
+                                        scope, id, row.model(), request.ipv6CidrBlock())));
     }
 
     private static void delete(Edit edit, DeleteSubnetRequest request) {
@@ -130,11 +147,22 @@ final class Subnets {
                 type != HostnameType.UNKNOWN_TO_SDK_VERSION,
                 "The hostname type must be ip-name or resource-name.");
         return subnet.toBuilder()
+                .assignIpv6AddressOnCreation(
+                        Vpcs.flag(
+                                request.assignIpv6AddressOnCreation(),
+                                Boolean.TRUE.equals(subnet.assignIpv6AddressOnCreation())))
+                .enableDns64(
+                        Vpcs.flag(request.enableDns64(), Boolean.TRUE.equals(subnet.enableDns64())))
                 .mapPublicIpOnLaunch(
                         Vpcs.flag(request.mapPublicIpOnLaunch(), subnet.mapPublicIpOnLaunch()))
                 .privateDnsNameOptionsOnLaunch(
                         names.toBuilder()
                                 .hostnameType(type)
+                                .enableResourceNameDnsAAAARecord(
+                                        Vpcs.flag(
+                                                request.enableResourceNameDnsAAAARecordOnLaunch(),
+                                                Boolean.TRUE.equals(
+                                                        names.enableResourceNameDnsAAAARecord())))
                                 .enableResourceNameDnsARecord(
                                         Vpcs.flag(
                                                 request.enableResourceNameDnsARecordOnLaunch(),
@@ -155,11 +183,12 @@ final class Subnets {
                                 (IpRange.ipv4(row.model().cidrBlock()).size()
                                         - AddressPools.RESERVED_PER_SUBNET
                                         - used))
-                .assignIpv6AddressOnCreation(false)
-                .enableDns64(false)
+                .assignIpv6AddressOnCreation(
+                        Boolean.TRUE.equals(row.model().assignIpv6AddressOnCreation()))
+                .enableDns64(Boolean.TRUE.equals(row.model().enableDns64()))
                 .ipv6Native(false)
                 .mapCustomerOwnedIpOnLaunch(false)
-                .ipv6CidrBlockAssociationSet(List.of())
+                .ipv6CidrBlockAssociationSet(List.copyOf(row.model().ipv6CidrBlockAssociationSet()))
                 .tags(Tags.of(row))
                 .build();
     }

@@ -21,8 +21,6 @@ import software.amazon.awssdk.services.ec2.model.CreateVpcEndpointRequest;
 import software.amazon.awssdk.services.ec2.model.CreateVpcEndpointResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteVpcEndpointsRequest;
 import software.amazon.awssdk.services.ec2.model.DeleteVpcEndpointsResponse;
-import software.amazon.awssdk.services.ec2.model.DescribePrefixListsRequest;
-import software.amazon.awssdk.services.ec2.model.DescribePrefixListsResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeVpcEndpointsRequest;
 import software.amazon.awssdk.services.ec2.model.DnsOptionsSpecification;
 import software.amazon.awssdk.services.ec2.model.IpAddressType;
@@ -108,15 +106,6 @@ final class VpcEndpoints {
                                         .build())
                 .on(ENDPOINT);
         ec2.lists(DescribeVpcEndpointsRequest.class, "VpcEndpointIds", LISTING, "VpcEndpoints");
-        // Terraform looks up the prefix list of each endpoint's service; no service has one here.
-        ec2.reads(
-                        DescribePrefixListsRequest.class,
-                        "",
-                        (_, _) ->
-                                DescribePrefixListsResponse.builder()
-                                        .prefixLists(List.of())
-                                        .build())
-                .validates(Filters.PAGING::of);
     }
 
     private static void modifyVpcEndpoint(Edit edit, ModifyVpcEndpointRequest request) {

@@ -11,17 +11,18 @@ import static io.gantry.control.services.ec2.core.Ec2State.VPCS;
 
 import io.gantry.common.model.IpRange;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.api.SdkModels;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.VpcConfig;
 import io.gantry.control.services.ec2.core.VpcRows;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.AssociateVpcCidrBlockRequest;
-import software.amazon.awssdk.services.ec2.model.AssociateVpcCidrBlockResponse;
 import software.amazon.awssdk.services.ec2.model.AttributeBooleanValue;
 import software.amazon.awssdk.services.ec2.model.CreateVpcRequest;
 import software.amazon.awssdk.services.ec2.model.CreateVpcResponse;
@@ -29,12 +30,14 @@ import software.amazon.awssdk.services.ec2.model.DeleteVpcRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeVpcAttributeRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeVpcAttributeResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeVpcsRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeVpnGatewaysRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeVpnGatewaysResponse;
 import software.amazon.awssdk.services.ec2.model.DisassociateVpcCidrBlockRequest;
-import software.amazon.awssdk.services.ec2.model.DisassociateVpcCidrBlockResponse;
 import software.amazon.awssdk.services.ec2.model.ModifyVpcAttributeRequest;
 import software.amazon.awssdk.services.ec2.model.RouteTableAssociation;
 import software.amazon.awssdk.services.ec2.model.Vpc;
 import software.amazon.awssdk.services.ec2.model.VpcCidrBlockAssociation;
+import software.amazon.awssdk.services.ec2.model.VpcIpv6CidrBlockAssociation;
 import software.amazon.awssdk.services.ec2.model.VpcState;
 
 /** Serves the operations on VPCs and their address ranges. */
@@ -58,6 +61,10 @@ final class Vpcs {
                             .on("owner-id", Vpc::ownerId)
                             .on("dhcp-options-id", Vpc::dhcpOptionsId)
                             .any(
+                                    "ipv6-cidr-block-association.association-id",
+                                    Vpc::ipv6CidrBlockAssociationSet,
+                                    VpcIpv6CidrBlockAssociation::associationId)
+                            .any(
                                     "cidr-block-association.cidr-block",
                                     Vpc::cidrBlockAssociationSet,
                                     VpcCidrBlockAssociation::cidrBlock)
@@ -76,8 +83,23 @@ final class Vpcs {
                         Vpcs::create,
                         (scope, id) ->
                                 CreateVpcResponse.builder().vpc(LISTING.one(scope, id)).build())
-                .withoutEffect("InstanceTenancy");
+                .withoutEffect("InstanceTenancy")
+                .withoutEffectBecause(
+                        Ipv6Ranges.REASON,
+                        "AmazonProvidedIpv6CidrBlock",
+                        "Ipv6CidrBlockNetworkBorderGroup");
         ec2.writes(DeleteVpcRequest.class, "VpcId!", Vpcs::delete).on(VPC);
+        // The CDK asks for them when it looks a VPC up. None can be created.
+        ec2.reads(
+                DescribeVpnGatewaysRequest.class,
+                "VpnGatewayIds",
+                (_, request) -> {
+                    Ec2Errors.require(
+                            request.vpnGatewayIds().isEmpty(),
+                            "InvalidVpnGatewayID.NotFound",
+                            "Gantry has no VPN gateways.");
+                    return DescribeVpnGatewaysResponse.builder().vpnGateways(List.of()).build();
+                });
         ec2.lists(DescribeVpcsRequest.class, "VpcIds", LISTING, "Vpcs");
         ec2.reads(DescribeVpcAttributeRequest.class, "VpcId! Attribute!", Vpcs::attribute).on(VPC);
         ec2.writes(
@@ -91,32 +113,47 @@ final class Vpcs {
                         "EnableNetworkAddressUsageMetrics");
         ec2.writes(
                         AssociateVpcCidrBlockRequest.class,
-                        "VpcId! CidrBlock!",
+                        "VpcId! CidrBlock",
                         Vpcs::associate,
-                        (_, results) -> associateVpcCidrBlockResponse(results))
-                .on(VPC);
+                        (scope, results) ->
+                                changed(
+                                        AssociateVpcCidrBlockRequest.class,
+                                        scope,
+                                        results,
+                                        "associated"))
+                .on(VPC)
+                .withoutEffectBecause(
+                        Ipv6Ranges.REASON,
+                        "AmazonProvidedIpv6CidrBlock",
+                        "Ipv6CidrBlockNetworkBorderGroup");
         ec2.writes(
                         DisassociateVpcCidrBlockRequest.class,
                         "AssociationId!",
                         Vpcs::disassociate,
-                        (_, results) -> disassociateVpcCidrBlockResponse(results))
+                        (scope, results) ->
+                                changed(
+                                        DisassociateVpcCidrBlockRequest.class,
+                                        scope,
+                                        results,
+                                        "disassociated"))
                 .on(VPC, byAssociation(VPC, Vpcs::associationIds));
     }
 
-    private static SdkPojo associateVpcCidrBlockResponse(List<String> results) {
-        return AssociateVpcCidrBlockResponse.builder()
-                .vpcId(results.getFirst())
-                .cidrBlockAssociation(
-                        association(results.getFirst(), results.getLast(), "associated"))
-                .build();
-    }
-
-    private static SdkPojo disassociateVpcCidrBlockResponse(List<String> results) {
-        return DisassociateVpcCidrBlockResponse.builder()
-                .vpcId(results.getFirst())
-                .cidrBlockAssociation(
-                        association(results.getFirst(), results.getLast(), "disassociated"))
-                .build();
+    /** The response about a range; the results are the VPC's id and the range. */
+    private static SdkPojo changed(
+            Class<? extends SdkPojo> request, Scope scope, List<String> results, String state) {
+        String id = results.getFirst();
+        String cidr = results.getLast();
+        return SdkModels.response(
+                request,
+                cidr.contains(":")
+                        ? Map.of(
+                                "VpcId",
+                                id,
+                                "Ipv6CidrBlockAssociation",
+                                Ipv6Ranges.association(scope, id, cidr, state))
+                        : Map.of(
+                                "VpcId", id, "CidrBlockAssociation", association(id, cidr, state)));
     }
 
     private static void create(Edit edit, CreateVpcRequest request, String id) {
@@ -131,7 +168,11 @@ final class Vpcs {
                         tenancy,
                         true,
                         false,
-                        false);
+                        false,
+                        List.of());
+        if (Boolean.TRUE.equals(request.amazonProvidedIpv6CidrBlock())) {
+            config = Ipv6Ranges.withRange(edit.scope(), id, config);
+        }
         VpcRows.vpc(edit.tagged(Resource.of(id, config)), List.of()).forEach(edit::put);
     }
 
@@ -202,7 +243,8 @@ final class Vpcs {
                                 flag(request.enableDnsHostnames(), vpc.dnsHostnames()),
                                 flag(
                                         request.enableNetworkAddressUsageMetrics(),
-                                        vpc.usageMetrics())));
+                                        vpc.usageMetrics()),
+                                vpc.ipv6Cidrs()));
     }
 
     /** The requested value of an attribute, or else its current one. */
@@ -211,12 +253,25 @@ final class Vpcs {
     }
 
     private static void associate(Edit edit, AssociateVpcCidrBlockRequest request) {
+        if (Boolean.TRUE.equals(request.amazonProvidedIpv6CidrBlock())) {
+            INVALID.unless(request.cidrBlock() == null, "Associate one range at a time.");
+            VpcConfig dualStack =
+                    Ipv6Ranges.withRange(
+                            edit.scope(), request.vpcId(), edit.model(VPCS, request.vpcId()));
+            edit.update(VPCS, edit.result(request.vpcId()), _ -> dualStack);
+            edit.result(dualStack.ipv6Cidrs().getFirst());
+            return;
+        }
+        if (request.cidrBlock() == null) {
+            throw Ec2Errors.missing("CidrBlock");
+        }
         IpRange added = range(request.cidrBlock());
         List<String> cidrs = edit.model(VPCS, request.vpcId()).cidrs();
         Ec2Errors.require(
                 cidrs.stream().map(IpRange::ipv4).noneMatch(added::overlaps),
                 "CidrConflict",
                 "The CIDR '" + added + "' overlaps with another of the VPC.");
+        Peerings.validateRange(edit.scope(), request.vpcId(), added);
         Ec2Errors.require(
                 cidrs.size() < MAX_CIDRS,
                 "CidrLimitExceeded",
@@ -229,6 +284,13 @@ final class Vpcs {
 
     private static void disassociate(Edit edit, DisassociateVpcCidrBlockRequest request) {
         for (Resource<VpcConfig> row : edit.scope().all(VPCS).toList()) {
+            for (String cidr : row.model().ipv6Cidrs()) {
+                if (associationId(row.id(), cidr).equals(request.associationId())) {
+                    edit.update(VPCS, edit.result(row.id()), vpc -> vpc.withIpv6Cidrs(List.of()));
+                    edit.result(cidr);
+                    return;
+                }
+            }
             List<String> cidrs = row.model().cidrs();
             for (String cidr : cidrs) {
                 if (associationId(row.id(), cidr).equals(request.associationId())) {
@@ -261,7 +323,7 @@ final class Vpcs {
                 "The association ID '" + request.associationId() + "' does not exist");
     }
 
-    private static String associationId(String vpcId, String cidr) {
+    static String associationId(String vpcId, String cidr) {
         return Ec2Ids.derive("vpc-cidr-assoc", cidr + vpcId);
     }
 
@@ -284,6 +346,13 @@ final class Vpcs {
                         vpc.cidrs().stream()
                                 .map(cidr -> association(row.id(), cidr, "associated"))
                                 .toList())
+                .ipv6CidrBlockAssociationSet(
+                        vpc.ipv6Cidrs().stream()
+                                .map(
+                                        cidr ->
+                                                Ipv6Ranges.association(
+                                                        scope, row.id(), cidr, "associated"))
+                                .toList())
                 .isDefault(vpc.isDefault())
                 .instanceTenancy(vpc.tenancy())
                 .dhcpOptionsId("default")
@@ -292,6 +361,7 @@ final class Vpcs {
     }
 
     private static Stream<String> associationIds(Resource<VpcConfig> row) {
-        return row.model().cidrs().stream().map(cidr -> associationId(row.id(), cidr));
+        return Stream.concat(row.model().cidrs().stream(), row.model().ipv6Cidrs().stream())
+                .map(cidr -> associationId(row.id(), cidr));
     }
 }

@@ -65,7 +65,9 @@ public final class DefaultVpc {
         AccountRegion region = regionOf(view);
         String id = id(view);
         String gateway = Ec2Ids.derive("igw", id);
-        var config = new VpcConfig(List.of("172.31.0.0/16"), true, "default", true, true, false);
+        var config =
+                new VpcConfig(
+                        List.of("172.31.0.0/16"), true, "default", true, true, false, List.of());
         var route =
                 Route.builder().destinationCidrBlock(IpRange.ANYWHERE).gatewayId(gateway).build();
         var rows = new ArrayList<>(VpcRows.vpc(Resource.of(id, config), List.of(route)));

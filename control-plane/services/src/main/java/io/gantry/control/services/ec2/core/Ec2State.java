@@ -14,7 +14,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ec2.model.Address;
+import software.amazon.awssdk.services.ec2.model.EgressOnlyInternetGateway;
+import software.amazon.awssdk.services.ec2.model.FlowLog;
 import software.amazon.awssdk.services.ec2.model.InternetGateway;
+import software.amazon.awssdk.services.ec2.model.KeyPairInfo;
 import software.amazon.awssdk.services.ec2.model.NatGateway;
 import software.amazon.awssdk.services.ec2.model.NetworkAcl;
 import software.amazon.awssdk.services.ec2.model.RouteTable;
@@ -22,6 +25,7 @@ import software.amazon.awssdk.services.ec2.model.SecurityGroup;
 import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
 import software.amazon.awssdk.services.ec2.model.Subnet;
 import software.amazon.awssdk.services.ec2.model.VpcEndpoint;
+import software.amazon.awssdk.services.ec2.model.VpcPeeringConnection;
 
 /** Declares the state of EC2. A resource refers to its VPC, and to what else it depends on. */
 public final class Ec2State {
@@ -60,6 +64,41 @@ public final class Ec2State {
     public static final ResourceType<VpcEndpoint> ENDPOINTS =
             type("endpoints", VpcEndpoint.class, "VPC endpoint", "InvalidVpcEndpointId.NotFound")
                     .quota(10_000, "VpcEndpointLimitExceeded")
+                    .build();
+
+    public static final ResourceType<EgressOnlyInternetGateway> EGRESS_GATEWAYS =
+            type(
+                            "egressOnlyGateways",
+                            EgressOnlyInternetGateway.class,
+                            "gateway",
+                            "InvalidGatewayID.NotFound")
+                    .quota(1_000, "EgressOnlyInternetGatewayLimitExceeded")
+                    .build();
+    public static final ResourceType<VpcPeeringConnection> PEERINGS =
+            type(
+                            "peerings",
+                            VpcPeeringConnection.class,
+                            "vpcPeeringConnection",
+                            "InvalidVpcPeeringConnectionID.NotFound")
+                    .quota(1_000, "VpcPeeringConnectionLimitExceeded")
+                    .build();
+    public static final ResourceType<FlowLog> FLOW_LOGS =
+            type("flowLogs", FlowLog.class, "flow log", "InvalidFlowLogId.NotFound")
+                    .quota(1_000, "FlowLogsLimitExceeded")
+                    .build();
+    public static final ResourceType<KeyPairInfo> KEY_PAIRS =
+            type("keyPairs", KeyPairInfo.class, "key pair", "InvalidKeyPair.NotFound")
+                    .uniqueName(KeyPairInfo::keyName)
+                    .duplicate(
+                            _ ->
+                                    new Rejected(
+                                            "InvalidKeyPair.Duplicate",
+                                            "The keypair already exists"))
+                    .quota(5_000, "KeyPairLimitExceeded")
+                    .build();
+    public static final ResourceType<StoredInstance> INSTANCES =
+            type("instances", StoredInstance.class, "instance", "InvalidInstanceID.NotFound")
+                    .quota(250, "InstanceLimitExceeded")
                     .build();
 
     /** Security groups without their rules. */
@@ -106,6 +145,11 @@ public final class Ec2State {
                     new TreeMap<>(
                             Map.<String, ResourceType<?>>ofEntries(
                                     Map.entry("vpc", VPCS),
+                                    Map.entry("eigw", EGRESS_GATEWAYS),
+                                    Map.entry("pcx", PEERINGS),
+                                    Map.entry("fl", FLOW_LOGS),
+                                    Map.entry("key", KEY_PAIRS),
+                                    Map.entry("i", INSTANCES),
                                     Map.entry("vol", EbsState.VOLUMES),
                                     Map.entry("snap", EbsState.SNAPSHOTS),
                                     Map.entry("lt", LaunchTemplateRows.TEMPLATES),

@@ -78,4 +78,19 @@ public final class LaunchTemplateRows {
         Resource<LaunchTemplateVersion> row = VERSIONS.find(view, versionId(template.id(), number));
         return row == null ? null : row.model();
     }
+
+    /**
+     * The same for a template's id or name; throws an {@link IllegalArgumentException} if there is
+     * none.
+     */
+    public static LaunchTemplateVersion version(
+            View view, @Nullable String id, @Nullable String name, @Nullable String number) {
+        Resource<LaunchTemplate> template = find(view, id, name);
+        LaunchTemplateVersion version = template == null ? null : version(view, template, number);
+        if (version == null) {
+            throw new IllegalArgumentException(
+                    "The specified launch template or its version does not exist.");
+        }
+        return version;
+    }
 }

@@ -14,6 +14,7 @@ final class VpcNetworks {
             List.of(
                     Ec2State.INTERFACES,
                     Ec2State.RULES,
+                    Ec2State.PEERINGS,
                     Ec2State.VPCS,
                     Ec2State.ROUTE_TABLES,
                     Ec2State.INTERNET_GATEWAYS,
@@ -59,11 +60,12 @@ final class VpcNetworks {
                         .toList();
         Resource<VpcConfig> vpc = Ec2State.VPCS.find(view, vpcId);
         return new VpcNetwork(
-                vpcId,
-                Vnis.of(view, vpcId),
-                vpc == null ? List.of() : vpc.model().cidrs(),
-                interfaces,
-                groups);
+                        vpcId,
+                        Vnis.of(view, vpcId),
+                        vpc == null ? List.of() : vpc.model().cidrs(),
+                        interfaces,
+                        groups)
+                .withPeerings(Routing.peerings(view, vpcId));
     }
 
     private static VpcNetwork.Interface interfaceOf(TaskInterface row, Routing.Exit exit) {
@@ -80,11 +82,15 @@ final class VpcNetworks {
                 row.groups());
     }
 
-    /** Leaves out rules for IPv6 ranges, which match no traffic. */
+    /** Leaves out rules for IPv6 ranges and prefix lists, which match no traffic. */
     private static List<VpcNetwork.Rule> rules(View view, String groupId, boolean egress) {
         return Ec2State.rulesOf(view, groupId)
                 .map(Resource::model)
-                .filter(rule -> rule.isEgress() == egress && rule.cidrIpv6() == null)
+                .filter(
+                        rule ->
+                                rule.isEgress() == egress
+                                        && rule.cidrIpv6() == null
+                                        && rule.prefixListId() == null)
                 .map(VpcNetworks::ruleOf)
                 .toList();
     }

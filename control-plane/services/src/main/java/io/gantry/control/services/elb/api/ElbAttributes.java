@@ -14,6 +14,7 @@ import io.gantry.control.services.elb.core.Attributes;
 import io.gantry.control.services.elb.core.ElbState.BalancerRow;
 import io.gantry.control.services.elb.core.ElbState.GroupRow;
 import io.gantry.control.services.elb.core.ElbState.ListenerRow;
+import io.gantry.control.services.elb.core.S3AccessLogs;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -107,14 +108,20 @@ final class ElbAttributes {
                         request,
                         row -> {
                             LoadBalancer balancer = row.model().balancer();
-                            return row.withModel(
+                            var next =
                                     new BalancerRow(
                                             balancer,
                                             merge(
                                                     "Load balancer",
                                                     Attributes.of(balancer),
                                                     row.model().attributes(),
-                                                    request.attributes())));
+                                                    request.attributes()));
+                            var destination = S3AccessLogs.destination(next);
+                            if (destination != null
+                                    && !destination.equals(S3AccessLogs.destination(row.model()))) {
+                                AccessLogExport.prepare(context, destination);
+                            }
+                            return row.withModel(next);
                         });
         return ModifyLoadBalancerAttributesResponse.builder()
                 .attributes(described(changed.model()))

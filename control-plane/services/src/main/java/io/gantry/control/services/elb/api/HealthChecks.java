@@ -115,9 +115,10 @@ final class HealthChecks {
                     Attribute.inRange(group.healthCheckPort(), 1, 65_535),
                     "The health check port must be 'traffic-port' or between 1 and 65535");
             // Any other port of a container instance may belong to the host or the cluster.
-            if (group.targetType() == TargetTypeEnum.INSTANCE) {
+            if (group.targetType() == TargetTypeEnum.INSTANCE
+                    && !group.healthCheckPort().equals(String.valueOf(group.port()))) {
                 throw ElbRequests.unsupported(
-                        "a health check port other than 'traffic-port' for the target type 'instance'");
+                        "a health check port other than 'traffic-port' and the group's own for the target type 'instance'");
             }
         }
     }

@@ -8,7 +8,7 @@ import static io.gantry.control.services.elb.core.ElbState.BALANCERS;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.RequestContext;
-import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.Subnet;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.AvailabilityZone;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.CreateLoadBalancerRequest;
@@ -35,7 +36,6 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeCapa
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeCapacityReservationResponse;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeLoadBalancersRequest;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.DescribeLoadBalancersResponse;
-import software.amazon.awssdk.services.elasticloadbalancingv2.model.IpAddressType;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerSchemeEnum;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancerTypeEnum;
@@ -63,23 +63,22 @@ final class LoadBalancers {
                 .creates(BALANCER, request -> namePrefix(request) + '*')
                 .rejects("CustomerOwnedIpv4Pool", "IpamPools")
                 .restricts("Type", "application and network")
-                .restricts("IpAddressType", "ipv4")
+                .restricts("IpAddressType", "`ipv4`, `dualstack`")
                 .restricts("EnablePrefixForIpv6SourceNat", "off")
                 .restricts("SubnetMappings", "SubnetId");
         service.read(DescribeLoadBalancersRequest.class, LoadBalancers::describe);
         service.writeVoid(DeleteLoadBalancerRequest.class, LoadBalancers::delete).on(BALANCER);
         service.write(SetSubnetsRequest.class, LoadBalancers::setSubnets)
                 .on(BALANCER)
-                .restricts("IpAddressType", "ipv4")
+                .restricts("IpAddressType", "`ipv4`, `dualstack`")
                 .restricts("EnablePrefixForIpv6SourceNat", "off")
                 .restricts("SubnetMappings", "SubnetId");
         service.write(SetSecurityGroupsRequest.class, LoadBalancers::setSecurityGroups)
                 .on(BALANCER)
                 .restricts("EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic", "on");
-        service.read(SetIpAddressTypeRequest.class, LoadBalancers::setIpAddressType)
-                .level(Operation.Level.WRITE)
+        service.write(SetIpAddressTypeRequest.class, LoadBalancers::setIpAddressType)
                 .on(BALANCER)
-                .restricts("IpAddressType", "ipv4");
+                .restricts("IpAddressType", "`ipv4`, `dualstack`");
         service.read(DescribeCapacityReservationRequest.class, LoadBalancers::describeCapacity);
     }
 
@@ -118,7 +117,7 @@ final class LoadBalancers {
         INVALID.unless(
                 !request.name().startsWith("internal-"),
                 "The load balancer name cannot begin with 'internal-'");
-        ElbRequests.requireDefault("IpAddressType", request.ipAddressTypeAsString(), "ipv4");
+
         ElbRequests.requireDefault(
                 "EnablePrefixForIpv6SourceNat",
                 request.enablePrefixForIpv6SourceNatAsString(),
@@ -146,7 +145,7 @@ final class LoadBalancers {
                 .vpcId(vpcId)
                 .availabilityZones(zones(subnets))
                 .securityGroups(groups)
-                .ipAddressType(IpAddressType.IPV4)
+                .ipAddressType(addressType(request, "ipv4"))
                 .build();
     }
 
@@ -284,7 +283,7 @@ final class LoadBalancers {
 
     private static SetSubnetsResponse setSubnets(
             RequestContext context, SetSubnetsRequest request) {
-        ElbRequests.requireDefault("IpAddressType", request.ipAddressTypeAsString(), "ipv4");
+
         ElbRequests.requireDefault(
                 "EnablePrefixForIpv6SourceNat",
                 request.enablePrefixForIpv6SourceNatAsString(),
@@ -301,11 +300,15 @@ final class LoadBalancers {
                                             request.subnets(),
                                             request.subnetMappings());
                             requireOneVpc(subnets, old.vpcId());
-                            return old.toBuilder().availabilityZones(zones(subnets)).build();
+                            return old.toBuilder()
+                                    .availabilityZones(zones(subnets))
+                                    .ipAddressType(
+                                            addressType(request, old.ipAddressTypeAsString()))
+                                    .build();
                         });
         return SetSubnetsResponse.builder()
                 .availabilityZones(changed.availabilityZones())
-                .ipAddressType(IpAddressType.IPV4)
+                .ipAddressType(changed.ipAddressType())
                 .build();
     }
 
@@ -341,9 +344,16 @@ final class LoadBalancers {
 
     private static SetIpAddressTypeResponse setIpAddressType(
             RequestContext context, SetIpAddressTypeRequest request) {
-        BALANCER.get(context, request);
-        ElbRequests.requireDefault("IpAddressType", request.ipAddressTypeAsString(), "ipv4");
-        return SetIpAddressTypeResponse.builder().ipAddressType(IpAddressType.IPV4).build();
+        LoadBalancer changed =
+                update(
+                        context,
+                        request.loadBalancerArn(),
+                        old ->
+                                old.toBuilder()
+                                        .ipAddressType(
+                                                addressType(request, old.ipAddressTypeAsString()))
+                                        .build());
+        return SetIpAddressTypeResponse.builder().ipAddressType(changed.ipAddressType()).build();
     }
 
     /** Capacity cannot be reserved, so no balancer has a reservation. */
@@ -353,5 +363,17 @@ final class LoadBalancers {
         return DescribeCapacityReservationResponse.builder()
                 .capacityReservationState(List.of())
                 .build();
+    }
+
+    /** A dual-stack balancer has only its IPv4 address, which its clients also use. */
+    private static String addressType(SdkPojo request, String otherwise) {
+        String type =
+                RequestMembers.texts(request, "IpAddressType").stream()
+                        .findFirst()
+                        .orElse(otherwise);
+        if (!type.equals("ipv4") && !type.equals("dualstack")) {
+            throw ElbRequests.unsupported("IpAddressType '%s'".formatted(type));
+        }
+        return type;
     }
 }

@@ -38,7 +38,13 @@ final class SslPolicies {
                             "TLS13-1-2-Res-2021-06",
                             "TLS13-1-2-Ext1-2021-06",
                             "TLS13-1-2-Ext2-2021-06",
-                            "TLS13-1-3-2021-06")
+                            "TLS13-1-3-2021-06",
+                            "TLS13-1-0-PQ-2025-09",
+                            "TLS13-1-2-PQ-2025-09",
+                            "TLS13-1-2-Res-PQ-2025-09",
+                            "TLS13-1-2-Ext1-PQ-2025-09",
+                            "TLS13-1-2-Ext2-PQ-2025-09",
+                            "TLS13-1-3-PQ-2025-09")
                     .map(suffix -> "ELBSecurityPolicy-" + suffix)
                     .toList();
     private static final List<String> TLS13_CIPHERS =

@@ -28,26 +28,26 @@ public final class Attributes {
     private static final List<Attribute> BALANCER =
             List.of(
                     flag(DELETION_PROTECTION, false),
-                    unsupported("access_logs.s3.enabled", "false"),
+                    flag("access_logs.s3.enabled", false),
                     matching("access_logs.s3.bucket", "", ANY_TEXT),
                     matching("access_logs.s3.prefix", "", ANY_TEXT),
                     flag("ipv6.deny_all_igw_traffic", false),
-                    unsupported("zonal_shift.config.enabled", "false"));
+                    flag("zonal_shift.config.enabled", false));
 
     private static final List<Attribute> APPLICATION_BALANCER =
             extend(
                     BALANCER,
                     oneOf("load_balancing.cross_zone.enabled", "true"),
-                    unsupported("connection_logs.s3.enabled", "false"),
+                    flag("connection_logs.s3.enabled", false),
                     matching("connection_logs.s3.bucket", "", ANY_TEXT),
                     matching("connection_logs.s3.prefix", "", ANY_TEXT),
-                    unsupported("health_check_logs.s3.enabled", "false"),
+                    flag("health_check_logs.s3.enabled", false),
                     matching("health_check_logs.s3.bucket", "", ANY_TEXT),
                     matching("health_check_logs.s3.prefix", "", ANY_TEXT),
                     range("client_keep_alive.seconds", 3_600, 60, WEEK_SECONDS),
                     range("idle_timeout.timeout_seconds", 60, 1, 4_000),
                     flag("routing.http2.enabled", true),
-                    unsupported("waf.fail_open.enabled", "false"),
+                    flag("waf.fail_open.enabled", false),
                     oneOf(
                             "routing.http.desync_mitigation_mode",
                             "defensive",
@@ -67,7 +67,11 @@ public final class Attributes {
             extend(
                     BALANCER,
                     flag("load_balancing.cross_zone.enabled", false),
-                    unsupported("dns_record.client_routing_policy", "any_availability_zone"),
+                    oneOf(
+                            "dns_record.client_routing_policy",
+                            "any_availability_zone",
+                            "availability_zone_affinity",
+                            "partial_availability_zone_affinity"),
                     unsupported("secondary_ips.auto_assigned.per_subnet", "0"));
 
     private static final List<Attribute> GROUP =

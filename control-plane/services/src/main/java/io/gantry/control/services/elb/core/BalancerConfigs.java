@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Listener;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Matcher;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetGroup;
+import software.amazon.awssdk.services.elasticloadbalancingv2.model.TargetTypeEnum;
 
 /** Derives the configuration of a balancer's data planes from the state. */
 public final class BalancerConfigs {
@@ -66,7 +67,7 @@ public final class BalancerConfigs {
                 row.balancer().vpcId(),
                 AccessLogs.withGroups(
                         Attributes.withDefaults(Attributes.of(row.balancer()), row.attributes()),
-                        Deliveries.logGroups(view, balancerArn)),
+                        S3AccessLogs.logGroups(view, balancerArn)),
                 listeners,
                 listeners.stream()
                         .flatMap(listener -> listener.rules().stream())
@@ -142,6 +143,7 @@ public final class BalancerConfigs {
         return new TargetGroupConfig.HealthCheck(
                 Protocol.valueOf(group.healthCheckProtocolAsString()),
                 group.healthCheckPort().equals("traffic-port")
+                                || group.targetType() == TargetTypeEnum.INSTANCE
                         ? 0
                         : Integer.parseInt(group.healthCheckPort()),
                 group.healthCheckPath() == null ? "" : group.healthCheckPath(),

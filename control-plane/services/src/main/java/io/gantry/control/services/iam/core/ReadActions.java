@@ -16,6 +16,7 @@ final class ReadActions {
             backup:Get*
             backup:List*
             cloudformation:Describe*
+            cloudformation:DetectStackDrift
             cloudformation:Get*
             cloudformation:List*
             cloudformation:ValidateTemplate
@@ -23,6 +24,7 @@ final class ReadActions {
             codedeploy:Get*
             codedeploy:List*
             ec2:Describe*
+            ec2:Get*
             ecr:BatchCheck*
             ecr:BatchGet*
             ecr:Describe*
@@ -51,6 +53,8 @@ final class ReadActions {
             cloudwatch:Describe*
             cloudwatch:Get*
             cloudwatch:List*
+            resource-groups:Get*
+            resource-groups:List*
             route53:Get*
             route53:List*
             s3:Get*

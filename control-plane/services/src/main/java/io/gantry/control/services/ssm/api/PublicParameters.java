@@ -8,8 +8,11 @@ final class PublicParameters {
     /** Workers are not launched from images, so any well-formed id serves. */
     private static final String IMAGE_ID = "ami-00000000000000000";
 
-    private static final Pattern IMAGE =
-            Pattern.compile("/aws/service/ecs/optimized-ami/[\\w./-]+/recommended(/image_id)?");
+    private static final String IMAGE_ID_NAMES =
+            "ami-(amazon-linux|windows)-latest/[\\w.-]+|debian/release/.+/(amd|arm)64|.+/(image_id|ami-id)";
+    private static final Pattern IMAGE = Pattern.compile("/aws/service/(" + IMAGE_ID_NAMES + ")");
+    private static final Pattern ECS_IMAGE =
+            Pattern.compile("/aws/service/ecs/optimized-ami/[\\w./-]+");
     private static final Pattern FLUENT_BIT =
             Pattern.compile("/aws/service/aws-for-fluent-bit/([\\w.-]+)");
 
@@ -18,7 +21,12 @@ final class PublicParameters {
     /** The value of a public parameter; null for any other name. */
     static @Nullable String valueOf(String name) {
         if (IMAGE.matcher(name).matches()) {
-            return name.endsWith("/image_id") ? IMAGE_ID : "{\"image_id\":\"" + IMAGE_ID + "\"}";
+            return IMAGE_ID;
+        }
+        if (ECS_IMAGE.matcher(name).matches()) {
+            return name.endsWith("/image_name")
+                    ? "gantry"
+                    : "{\"image_id\":\"%s\",\"image_name\":\"gantry\"}".formatted(IMAGE_ID);
         }
         var tag = FLUENT_BIT.matcher(name);
         return tag.matches()

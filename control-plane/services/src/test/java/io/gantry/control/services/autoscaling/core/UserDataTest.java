@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.wire.Fuzzer;
 import io.gantry.common.wire.Fuzzing;
+import io.gantry.control.services.autoscaling.controller.UserDataText;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +25,9 @@ final class UserDataTest {
                     "echo \"ECS_CLUSTER=%s\" | tee f",
                     "echo ECS_CLUSTER='%s';",
                     "  ECS_CLUSTER=%s",
+                    "export NAME=\"%s\"\nC=$NAME\necho ECS_CLUSTER=${C} >> f",
+                    "[settings.ecs]\nloglevel = \"info\"\n\ncluster = \"%s\"",
+                    "cfn-init -v\n#cfn-init: echo ECS_CLUSTER=%s >> f",
                     "printf 'A=1\\nECS_CLUSTER=%s\\n'",
                     "ECS_CLUSTER=arn:aws:ecs:us-east-1:123456789012:cluster/%s",
                     "echo ECS_CLUSTER=%s >> f # was ECS_CLUSTER=old");
@@ -70,5 +76,34 @@ final class UserDataTest {
     void rejectsWhatItCannotHonour(String text) {
         assertThatThrownBy(() -> UserData.parse(text))
                 .hasMessageContaining(text.substring(0, text.indexOf('=')));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/opt/aws/bin/cfn-init --stack s",
+                "aws s3 cp s3://b/ecs.config /etc/ecs/ecs.config",
+                "A=old\nA=$(hostname)\nECS_CLUSTER=$A"
+            })
+    void saysWhenItCannotReadTheCluster(String text) {
+        assertThatThrownBy(() -> UserData.parse(text)).hasMessageContaining("ECS_CLUSTER");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "#cloud-config\nwrite_files:\n  - encoding: b64\n    content: RUNTX0NMVVNURVI9Ymx1ZQo=\n    path: /etc/ecs/ecs.config",
+                "--b\r\nContent-Transfer-Encoding: base64\r\n\r\nRUNTX0NMVVNU\r\nRVI9Ymx1ZQo=\r\n--b--"
+            })
+    void readsEncodedParts(String text) {
+        assertThat(
+                        UserData.parse(
+                                        UserDataText.decode(
+                                                Base64.getEncoder()
+                                                        .encodeToString(
+                                                                text.getBytes(
+                                                                        StandardCharsets.UTF_8))))
+                                .cluster())
+                .isEqualTo("blue");
     }
 }

@@ -7,6 +7,7 @@ import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.ec2.api.InstanceSource;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.state.EcsTables;
+import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.HostAddress;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.time.Instant;
@@ -36,7 +37,10 @@ public final class Ec2Instances implements InstanceSource {
         var instances = new TreeMap<String, Instance>();
         view.get(EcsTables.WORKERS)
                 .values()
-                .filter(worker -> worker.status() != Worker.Status.INACTIVE)
+                .filter(
+                        worker ->
+                                worker.status() != Worker.Status.INACTIVE
+                                        && !FargatePool.isProxy(worker))
                 .forEach(worker -> instances.put(worker.instanceId(), instance(worker)));
         AutoScalingState.groups(view)
                 .forEach(

@@ -6,16 +6,14 @@ import io.gantry.common.traffic.ServiceConnectNamespace.Server;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
+import io.gantry.control.services.autoscaling.core.LaunchData;
 import io.gantry.control.services.autoscaling.core.Machine;
 import io.gantry.control.services.ec2.core.Ec2State;
-import io.gantry.control.services.ec2.core.LaunchTemplateRows;
 import io.gantry.control.services.ec2.core.TcpRules;
 import io.gantry.control.services.ec2.core.VpcRows;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.ec2.model.LaunchTemplateVersion;
 import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 
 /** Decides how the security groups of a VPC treat a container instance, which is outside it. */
@@ -37,22 +35,21 @@ public final class InstanceSecurityGroups {
 
     private static Stream<String> ofTemplate(View view, Worker worker) {
         String name = worker.attributes().getOrDefault(Machine.GROUP_ATTRIBUTE, "");
-        var group = AutoScalingState.find(view, name);
+        var group = AutoScalingState.GROUPS.find(view, name);
         if (group == null) {
             return Stream.empty();
         }
-        return group.machines().stream()
+        return group.model().machines().stream()
                 .filter(machine -> machine.id().equals(worker.instanceId()))
-                .flatMap(machine -> Stream.ofNullable(version(view, machine)))
-                .flatMap(version -> groupsOf(version.launchTemplateData()));
+                .flatMap(machine -> ofMachine(view, machine));
     }
 
-    private static @Nullable LaunchTemplateVersion version(View view, Machine machine) {
-        var template = machine.spec().template();
-        var row =
-                LaunchTemplateRows.find(
-                        view, template.launchTemplateId(), template.launchTemplateName());
-        return row == null ? null : LaunchTemplateRows.version(view, row, template.version());
+    private static Stream<String> ofMachine(View view, Machine machine) {
+        try {
+            return groupsOf(LaunchData.of(view, machine));
+        } catch (IllegalArgumentException deleted) {
+            return Stream.empty();
+        }
     }
 
     private static Stream<String> groupsOf(ResponseLaunchTemplateData data) {

@@ -6,6 +6,8 @@ import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.ecs.core.scaling.CapacityNeed.Host;
 import io.gantry.control.services.ecs.core.scaling.CapacityNeed.Waiting;
 import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.AutoScalingGroupProvider;
@@ -16,12 +18,14 @@ import software.amazon.awssdk.services.ecs.model.ManagedTerminationProtection;
  * Sets the size of a group, and the protection of its machines, for its capacity provider.
  *
  * @param size that of the group's next machine
+ * @param weight the same machine's
  */
 public record GroupScaler(
         GroupWorkers members,
         String provider,
         AutoScalingGroupProvider settings,
         Resources size,
+        int weight,
         long nowMillis) {
     /** How long a group must have been too large before it shrinks. */
     private static final long SCALE_IN_DELAY_MILLIS = 60_000;
@@ -47,7 +51,8 @@ public record GroupScaler(
         int needed = CapacityNeed.machines(hosts, waiting, size.minus(daemons), max);
         int target =
                 Math.clamp(
-                        CapacityNeed.withHeadroom(needed, scaling.targetCapacity()),
+                        capacityOf(
+                                group, CapacityNeed.withHeadroom(needed, scaling.targetCapacity())),
                         group.spec().minSize(),
                         max);
         int desired = group.spec().desiredCapacity();
@@ -74,6 +79,17 @@ public record GroupScaler(
                         Math.max(target - desired, scaling.minimumScalingStepSize()),
                         scaling.maximumScalingStepSize());
         return new Decision(group.resized(Math.min(max, desired + step), actor), null);
+    }
+
+    /** The weight of this many machines: the busy ones, then the idle ones, then new ones. */
+    private long capacityOf(StoredGroup group, int machines) {
+        List<Machine> active = group.activeMachines();
+        return active.stream()
+                        .sorted(Comparator.comparing(machine -> !isBusy(machine)))
+                        .limit(machines)
+                        .mapToLong(machine -> group.weightOf(machine.spec()))
+                        .sum()
+                + (long) weight * Math.max(0, machines - active.size());
     }
 
     private Host host(Machine machine, Resources daemons, boolean tasksWait) {
@@ -103,7 +119,7 @@ public record GroupScaler(
      */
     private boolean isLaunching(StoredGroup group) {
         List<Machine> active = group.activeMachines();
-        return active.size() < group.spec().desiredCapacity()
+        return group.capacity() < group.spec().desiredCapacity()
                 || active.stream()
                         .anyMatch(
                                 machine ->
@@ -129,7 +145,7 @@ public record GroupScaler(
 
     private StoredGroup scaleIn(StoredGroup before, int target, String actor) {
         List<Machine> active = before.activeMachines();
-        List<Machine> idle =
+        List<Machine> unused =
                 active.stream()
                         .filter(
                                 machine ->
@@ -137,15 +153,17 @@ public record GroupScaler(
                                                 && !isBusy(machine)
                                                 && !machine.protectedFromScaleIn()
                                                 && !isWarmingUp(machine))
-                        .limit(Math.max(0, active.size() - target))
                         .toList();
+        var idle = new ArrayList<Machine>();
+        int left = before.capacity();
+        for (Machine machine : unused) {
+            if (left - before.weightOf(machine.spec()) >= target) {
+                left -= before.weightOf(machine.spec());
+                idle.add(machine);
+            }
+        }
         StoredGroup group =
-                before.resized(
-                        Math.clamp(
-                                active.size() - idle.size(),
-                                target,
-                                before.spec().desiredCapacity()),
-                        actor);
+                before.resized(Math.clamp(left, target, before.spec().desiredCapacity()), actor);
         for (Machine machine : idle) {
             group = group.terminating(machine, group.cause(), nowMillis);
         }

@@ -6,6 +6,7 @@ import io.gantry.control.aws.core.WorkerKey;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.autoscaling.core.Machine;
 import io.gantry.control.services.autoscaling.core.MachineStatus;
 import io.gantry.control.services.autoscaling.core.MachineStatus.Health;
@@ -91,7 +92,21 @@ public record GroupWorkers(
     public Map<String, MachineStatus> statuses() {
         var statuses = new HashMap<String, MachineStatus>();
         keys.forEach(key -> statuses.put(key.name(), status(workers.get(key.name()))));
+        for (Machine machine : group.machines()) {
+            if (!workers.containsKey(machine.id()) && lacksCluster(machine)) {
+                statuses.replace(machine.id(), new MachineStatus(Health.NO_CLUSTER, 0, true));
+            }
+        }
         return statuses;
+    }
+
+    /** A worker creates the cluster "default" itself. */
+    private boolean lacksCluster(Machine machine) {
+        String name = machine.spec().cluster();
+        var cluster = state.clusters().get(name);
+        return state.state().level() >= AutoScalingState.LEVEL
+                && !name.equals("default")
+                && (cluster == null || !cluster.active());
     }
 
     private MachineStatus status(@Nullable Worker worker) {

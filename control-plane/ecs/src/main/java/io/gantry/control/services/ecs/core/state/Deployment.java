@@ -200,6 +200,10 @@ public record Deployment(
         return with(desired, tasks, more, stage, nowMillis);
     }
 
+    public Deployment resumed() {
+        return failing(new Failures(failures.inARow(), 0, failures.counted()));
+    }
+
     /** Starts no task before then, and counts no failure. */
     public Deployment pausedUntil(long millis) {
         long notBefore = Math.max(millis, failures.notBeforeMillis());

@@ -207,7 +207,15 @@ final class CapacityEdits {
     }
 
     @Nullable Refused refusal(String cluster, List<CapacityProviderStrategyItem> strategy) {
-        return refusal(edit.cluster(cluster).spec().capacityProviders(), strategy);
+        // As in ECS, Fargate's providers need no association.
+        return refusal(
+                edit.cluster(cluster).spec().capacityProviders(),
+                strategy.stream()
+                        .filter(
+                                item ->
+                                        edit.tx.level() < 3
+                                                || !Capacity.isFargate(item.capacityProvider()))
+                        .toList());
     }
 
     private static @Nullable Refused refusal(

@@ -12,6 +12,7 @@ import io.gantry.control.services.ecs.core.command.EcsReply;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.PutExpressIngress;
 import io.gantry.control.services.ecs.core.command.RecordLauncher;
+import io.gantry.control.services.ecs.core.command.ResumeStarts;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.connect.ServiceConnectMember;
@@ -36,6 +37,8 @@ public final class EcsState {
                         PutExpressIngress.class,
                         ExpressIngressEdits::put);
         schema.command("ecs.confirmLease", 3, ConfirmLease.class, FencingEdits::confirm);
+        schema.command(
+                "ecs.resumeStarts", ResumeStarts.LEVEL, ResumeStarts.class, TaskFailures::resume);
         WorkerKeyEdits.declare(schema);
         AlarmEdits.declare(schema);
         ImpairmentEdits.declare(schema);

@@ -1,5 +1,8 @@
 package io.gantry.control.services.ecs.core.transition;
 
+import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.services.ecs.core.command.ResumeStarts;
 import io.gantry.control.services.ecs.core.reconcile.TaskHealth;
 import io.gantry.control.services.ecs.core.rollout.Breaker;
 import io.gantry.control.services.ecs.core.state.Deployment;
@@ -112,6 +115,21 @@ final class TaskFailures {
             return;
         }
         change(service, task, each -> each.unhealthy(edit.nowMillis));
+    }
+
+    static Reply resume(Tx tx, ResumeStarts resume) {
+        Transaction edit = Transaction.of(tx);
+        Service service = edit.serviceRows().get(resume.service());
+        if (service != null) {
+            for (Deployment each : service.deployments()) {
+                edit.serviceRows()
+                        .put(
+                                service.key(),
+                                edit.service(service.key())
+                                        .changing(each.number(), Deployment::resumed));
+            }
+        }
+        return Transaction.done();
     }
 
     private void change(Service service, Task task, UnaryOperator<Deployment> change) {

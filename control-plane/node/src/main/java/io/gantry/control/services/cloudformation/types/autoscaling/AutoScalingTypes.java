@@ -18,7 +18,6 @@ import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGrou
 import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsResponse;
 import software.amazon.awssdk.services.autoscaling.model.DescribeScalingActivitiesRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeScalingActivitiesResponse;
-import software.amazon.awssdk.services.autoscaling.model.LifecycleState;
 import software.amazon.awssdk.services.autoscaling.model.ScalingActivityStatusCode;
 import software.amazon.awssdk.services.autoscaling.model.Tag;
 import software.amazon.awssdk.services.autoscaling.model.UpdateAutoScalingGroupRequest;
@@ -62,11 +61,16 @@ public final class AutoScalingTypes {
 
     public static List<ResourceHandler> all() {
         return List.of(
+                GroupAutomationTypes.hook(),
+                GroupAutomationTypes.policy(),
                 ResourceHandler.of("AWS::AutoScaling::AutoScalingGroup")
                         .model(CreateAutoScalingGroupRequest::builder)
                         .name(NAME, 255)
-                        .properties("Cooldown", "VPCZoneIdentifier", RollingUpdate.POLICY)
-                        .withoutEffect("MetricsCollection")
+                        .properties(
+                                "Cooldown",
+                                "VPCZoneIdentifier",
+                                RollingUpdate.POLICY,
+                                GroupAutomationTypes.METRICS)
                         .unsupported("InstanceId", "AvailabilityZoneIds")
                         .normalize(AutoScalingTypes::normalize)
                         .create(
@@ -114,12 +118,7 @@ public final class AutoScalingTypes {
 
     private static Properties normalize(Properties given) {
         Properties group = given.renamed("Cooldown", "DefaultCooldown");
-        for (String name :
-                List.of(
-                        "LoadBalancerNames",
-                        "TargetGroupARNs",
-                        "TrafficSources",
-                        "LifecycleHookSpecificationList")) {
+        for (String name : List.of("LoadBalancerNames", "TrafficSources")) {
             if (!group.json().path(name).isEmpty()) {
                 throw new ResourceException(
                         "The property %s is not supported by Gantry.".formatted(name));
@@ -142,6 +141,7 @@ public final class AutoScalingTypes {
     }
 
     private static void configure(ResourceContext context) {
+        GroupAutomationTypes.configure(context);
         if (context.isUpdate()) {
             context.setAttribute(
                     EARLIER_ACTIVITY,
@@ -219,10 +219,7 @@ public final class AutoScalingTypes {
 
     private static boolean hasCapacity(ResourceContext context, AutoScalingGroup group) {
         return (context.isUpdate() && !context.changed("MinSize", "DesiredCapacity"))
-                || group.instances().stream()
-                                .filter(each -> each.lifecycleState() == LifecycleState.IN_SERVICE)
-                                .count()
-                        >= group.desiredCapacity();
+                || RollingUpdate.capacityInService(group) >= group.desiredCapacity();
     }
 
     /** The newest first. */

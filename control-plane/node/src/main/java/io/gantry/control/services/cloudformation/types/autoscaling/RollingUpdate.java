@@ -72,7 +72,7 @@ final class RollingUpdate {
             setCapacity(minInService + 1);
             return false;
         }
-        if (group.instances().size() < group.desiredCapacity()
+        if (capacityInService(group) < group.desiredCapacity()
                 || !group.instances().stream()
                         .allMatch(each -> each.lifecycleState() == LifecycleState.IN_SERVICE)) {
             return false;
@@ -118,5 +118,15 @@ final class RollingUpdate {
                 SetDesiredCapacityRequest.builder()
                         .autoScalingGroupName(context.id())
                         .desiredCapacity(capacity));
+    }
+
+    static int capacityInService(AutoScalingGroup group) {
+        return group.instances().stream()
+                .filter(each -> each.lifecycleState() == LifecycleState.IN_SERVICE)
+                .mapToInt(
+                        each ->
+                                Integer.parseInt(
+                                        Objects.requireNonNullElse(each.weightedCapacity(), "1")))
+                .sum();
     }
 }

@@ -1,9 +1,11 @@
 package io.gantry.control.services.cloudformation.types.ec2;
 
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import java.util.List;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ec2.model.CreateTagsRequest;
 import software.amazon.awssdk.services.ec2.model.DeleteTagsRequest;
 import software.amazon.awssdk.services.ec2.model.Filter;
@@ -26,6 +28,14 @@ final class Ec2Tags {
                         "TagSpecifications",
                         List.of(properties.only("Tags").with("ResourceType", resourceType)))
                 : properties;
+    }
+
+    /** Makes a creating call with the tags, and returns the id at a path of its response. */
+    static String create(
+            ResourceContext context, String resourceType, SdkPojo request, String idPath) {
+        return RequestMembers.text(
+                context.call(specified(context, resourceType).into(request), SdkPojo.class),
+                idPath);
     }
 
     static void update(ResourceContext context) {

@@ -11,6 +11,8 @@ public final class Ec2Types {
     public static List<ResourceHandler> all() {
         return Stream.of(
                         VpcTypes.all(),
+                        VpcFeatureTypes.all(),
+                        Ec2InstanceTypes.all(),
                         GatewayTypes.all(),
                         RouteTypes.all(),
                         SecurityGroupTypes.all(),

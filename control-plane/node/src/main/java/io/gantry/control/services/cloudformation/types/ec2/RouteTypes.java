@@ -16,6 +16,10 @@ import software.amazon.awssdk.services.ec2.model.ReplaceRouteTableAssociationRes
 
 /** Declares route tables, their routes and their associations. */
 final class RouteTypes {
+    private static final String[] TARGETS = {
+        "GatewayId", "NatGatewayId", "VpcPeeringConnectionId", "EgressOnlyInternetGatewayId"
+    };
+
     private RouteTypes() {}
 
     static List<ResourceHandler> all() {
@@ -48,8 +52,8 @@ final class RouteTypes {
 
     private static ResourceHandler route() {
         return ResourceHandler.of("AWS::EC2::Route")
-                .properties("RouteTableId", "DestinationCidrBlock", "GatewayId", "NatGatewayId")
-                .required("DestinationCidrBlock")
+                .properties("RouteTableId", "DestinationCidrBlock", "DestinationIpv6CidrBlock")
+                .properties(TARGETS)
                 .unsupported("DestinationPrefixListId", "InstanceId")
                 .create(
                         context -> {
@@ -58,12 +62,15 @@ final class RouteTypes {
                                     + '|'
                                     + context.identifiedBy(
                                             "CidrBlock",
-                                            context.properties().required("DestinationCidrBlock"));
+                                            context.properties()
+                                                    .renamed(
+                                                            "DestinationIpv6CidrBlock",
+                                                            "DestinationCidrBlock")
+                                                    .required("DestinationCidrBlock"));
                         })
                 .configure(
                         context -> {
-                            if (context.isUpdate()
-                                    && context.changed("GatewayId", "NatGatewayId")) {
+                            if (context.isUpdate() && context.changed(TARGETS)) {
                                 context.call(context.request(ReplaceRouteRequest.builder()));
                             }
                         })

@@ -53,12 +53,8 @@ final class SecurityGroupTypes {
     static List<ResourceHandler> all() {
         return List.of(
                 group(),
-                rule(false)
-                        .properties(SOURCES)
-                        .properties("GroupName")
-                        .unsupported("SourcePrefixListId")
-                        .build(),
-                rule(true).properties(DESTINATIONS).unsupported("DestinationPrefixListId").build());
+                rule(false).properties(SOURCES).properties("GroupName").build(),
+                rule(true).properties(DESTINATIONS).build());
     }
 
     private static ResourceHandler group() {

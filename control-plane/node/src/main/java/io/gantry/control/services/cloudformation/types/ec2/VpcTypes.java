@@ -1,13 +1,16 @@
 package io.gantry.control.services.cloudformation.types.ec2;
 
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.ec2.core.VpcRows;
 import java.util.List;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.ec2.model.AssociateSubnetCidrBlockRequest;
 import software.amazon.awssdk.services.ec2.model.AssociateVpcCidrBlockRequest;
-import software.amazon.awssdk.services.ec2.model.AssociateVpcCidrBlockResponse;
 import software.amazon.awssdk.services.ec2.model.AttributeBooleanValue;
 import software.amazon.awssdk.services.ec2.model.CreateSubnetRequest;
 import software.amazon.awssdk.services.ec2.model.CreateSubnetResponse;
@@ -17,6 +20,8 @@ import software.amazon.awssdk.services.ec2.model.DeleteSubnetRequest;
 import software.amazon.awssdk.services.ec2.model.DeleteVpcRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeNetworkAclsRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeNetworkAclsResponse;
+import software.amazon.awssdk.services.ec2.model.DescribeSubnetsRequest;
+import software.amazon.awssdk.services.ec2.model.DisassociateSubnetCidrBlockRequest;
 import software.amazon.awssdk.services.ec2.model.DisassociateVpcCidrBlockRequest;
 import software.amazon.awssdk.services.ec2.model.ModifySubnetAttributeRequest;
 import software.amazon.awssdk.services.ec2.model.ModifyVpcAttributeRequest;
@@ -92,12 +97,10 @@ final class VpcTypes {
     private static ResourceHandler cidrBlock() {
         return ResourceHandler.of("AWS::EC2::VPCCidrBlock")
                 .model(AssociateVpcCidrBlockRequest::builder)
-                .required("CidrBlock")
                 .unsupported(
                         "Ipv4IpamPoolId",
                         "Ipv4NetmaskLength",
                         "Ipv6CidrBlock",
-                        "Ipv6CidrBlockNetworkBorderGroup",
                         "Ipv6IpamPoolId",
                         "Ipv6NetmaskLength",
                         "Ipv6Pool")
@@ -107,13 +110,14 @@ final class VpcTypes {
                         context ->
                                 context.identifiedBy(
                                         "Id",
-                                        context.call(
+                                        RequestMembers.text(
+                                                context.call(
                                                         context.request(
                                                                 AssociateVpcCidrBlockRequest
                                                                         .builder()),
-                                                        AssociateVpcCidrBlockResponse.class)
-                                                .cidrBlockAssociation()
-                                                .associationId()))
+                                                        SdkPojo.class),
+                                                "CidrBlockAssociation.AssociationId",
+                                                "Ipv6CidrBlockAssociation.AssociationId")))
                 .delete(
                         context ->
                                 context.call(
@@ -135,11 +139,10 @@ final class VpcTypes {
                 .unsupported(
                         "Ipv4IpamPoolId",
                         "Ipv4NetmaskLength",
-                        "Ipv6CidrBlock",
                         "Ipv6IpamPoolId",
                         "Ipv6NetmaskLength",
                         "OutpostArn")
-                .normalize(VpcTypes::rejectIpv6)
+                .normalize(VpcTypes::rejectIpv6Only)
                 .attributes(
                         "SubnetId",
                         "VpcId",
@@ -157,13 +160,10 @@ final class VpcTypes {
                 .build();
     }
 
-    private static Properties rejectIpv6(Properties subnet) {
-        for (String name : List.of("AssignIpv6AddressOnCreation", "EnableDns64", "Ipv6Native")) {
-            if (subnet.flag(name, false)) {
-                throw new ResourceException(
-                        "The property %s must be false: Gantry's subnets have no IPv6."
-                                .formatted(name));
-            }
+    private static Properties rejectIpv6Only(Properties subnet) {
+        if (subnet.flag("Ipv6Native", false)) {
+            throw new ResourceException(
+                    "The property Ipv6Native must be false: Gantry's tasks get no IPv6 address.");
         }
         return subnet;
     }
@@ -179,18 +179,47 @@ final class VpcTypes {
         context.setAttribute("CidrBlock", subnet.cidrBlock());
         context.setAttribute("AvailabilityZone", subnet.availabilityZone());
         context.setAttribute("AvailabilityZoneId", subnet.availabilityZoneId());
-        context.setAttribute("Ipv6CidrBlocks", List.of());
         return context.identifiedBy("SubnetId", subnet.subnetId());
     }
 
     private static void configureSubnet(ResourceContext context) {
-        if (context.changed("MapPublicIpOnLaunch", "PrivateDnsNameOptionsOnLaunch")) {
+        context.setAttribute(
+                "Ipv6CidrBlocks",
+                Stream.ofNullable(context.properties().text("Ipv6CidrBlock")).toList());
+        if (context.isUpdate() && context.changed("Ipv6CidrBlock")) {
+            RequestMembers.texts(
+                            context.call(
+                                    DescribeSubnetsRequest.builder().subnetIds(context.id()),
+                                    SdkPojo.class),
+                            "Subnets.Ipv6CidrBlockAssociationSet.AssociationId")
+                    .forEach(
+                            id ->
+                                    context.call(
+                                            DisassociateSubnetCidrBlockRequest.builder()
+                                                    .associationId(id)));
+            if (context.properties().has("Ipv6CidrBlock")) {
+                context.call(
+                        context.request(AssociateSubnetCidrBlockRequest.builder())
+                                .subnetId(context.id()));
+            }
+        }
+        if (context.changed(
+                "MapPublicIpOnLaunch",
+                "PrivateDnsNameOptionsOnLaunch",
+                "AssignIpv6AddressOnCreation",
+                "EnableDns64")) {
             Properties names = context.properties().object("PrivateDnsNameOptionsOnLaunch");
             context.call(
                     ModifySubnetAttributeRequest.builder()
                             .subnetId(context.id())
                             .mapPublicIpOnLaunch(
                                     flag(context.properties(), "MapPublicIpOnLaunch", false))
+                            .assignIpv6AddressOnCreation(
+                                    flag(
+                                            context.properties(),
+                                            "AssignIpv6AddressOnCreation",
+                                            false))
+                            .enableDns64(flag(context.properties(), "EnableDns64", false))
                             .privateDnsHostnameTypeOnLaunch(names.text("HostnameType", "ip-name"))
                             .enableResourceNameDnsARecordOnLaunch(
                                     flag(names, "EnableResourceNameDnsARecord", false)));

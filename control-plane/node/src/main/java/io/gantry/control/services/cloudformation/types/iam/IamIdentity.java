@@ -1,9 +1,14 @@
 package io.gantry.control.services.cloudformation.types.iam;
 
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.iam.model.AttachGroupPolicyRequest;
 import software.amazon.awssdk.services.iam.model.AttachRolePolicyRequest;
@@ -74,6 +79,27 @@ record IamIdentity(
     /** Puts an inline policy, given with its PolicyName and PolicyDocument. */
     void putPolicy(ResourceContext context, String name, Properties policy) {
         context.call(policy.with(nameProperty(), name).into(put.get()));
+    }
+
+    /**
+     * The document of the identity's inline policy of that name; null if there is none, or the
+     * stack may not read it.
+     */
+    @Nullable String existingPolicy(ResourceContext context, String name, Properties policy) {
+        try {
+            return URLDecoder.decode(
+                    RequestMembers.text(
+                            context.call(
+                                    policy.with(nameProperty(), name).into(get.get()),
+                                    SdkPojo.class),
+                            "PolicyDocument"),
+                    StandardCharsets.UTF_8);
+        } catch (AwsServiceException error) {
+            if (error.statusCode() == 403 || error.awsErrorDetails().errorCode().equals(GONE)) {
+                return null;
+            }
+            throw error;
+        }
     }
 
     void deletePolicy(ResourceContext context, String name, Properties policy) {

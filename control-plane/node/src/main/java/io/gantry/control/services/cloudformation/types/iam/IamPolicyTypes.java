@@ -7,6 +7,7 @@ import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.resource.Upserts;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.iam.model.CreatePolicyRequest;
 import software.amazon.awssdk.services.iam.model.CreatePolicyResponse;
@@ -24,6 +25,7 @@ import software.amazon.awssdk.services.iam.model.PolicyVersion;
 final class IamPolicyTypes {
     private static final int MAX_NAME_LENGTH = 128;
     private static final int MAX_VERSIONS = 5;
+    private static final String REJECTED = "Rejected";
 
     private IamPolicyTypes() {}
 
@@ -40,6 +42,7 @@ final class IamPolicyTypes {
                 .properties("PolicyName", "PolicyDocument", "Roles", "Users", "Groups")
                 .create(
                         context -> {
+                            rejectTakenNames(context);
                             String id = context.generatedName(MAX_NAME_LENGTH);
                             context.setAttribute("Id", id);
                             return id;
@@ -61,6 +64,24 @@ final class IamPolicyTypes {
                 .build();
     }
 
+    /** An update may be repeated, so there an equal document counts as its own. */
+    private static void rejectTakenNames(ResourceContext context) {
+        Properties policy = context.properties();
+        for (IamIdentity kind : IamIdentity.ALL) {
+            for (String name : policy.texts(kind.listProperty())) {
+                boolean added =
+                        context.changed("PolicyName")
+                                || !context.previous().texts(kind.listProperty()).contains(name);
+                String existing = added ? kind.existingPolicy(context, name, policy) : null;
+                Upserts.requireNew(
+                        "The inline policy %s of %s".formatted(policy.text("PolicyName"), name),
+                        existing != null
+                                && !(context.isUpdate()
+                                        && existing.equals(policy.document("PolicyDocument"))));
+            }
+        }
+    }
+
     private static void configurePolicy(ResourceContext context) {
         Properties policy = context.properties();
         if (IamIdentity.ALL.stream()
@@ -68,10 +89,24 @@ final class IamPolicyTypes {
             throw new ResourceException(
                     "At least one of Groups, Roles and Users must be non-empty.");
         }
+        // The rollback of a rejected update must not delete the policy that was in its way.
+        boolean rejectedBefore = context.attributes().has(REJECTED);
+        if (context.isUpdate()) {
+            context.setAttribute(REJECTED, true);
+            rejectTakenNames(context);
+            context.attributes().remove(REJECTED);
+        }
         for (IamIdentity kind : IamIdentity.ALL) {
             List<String> names = policy.texts(kind.listProperty());
             names.forEach(name -> kind.putPolicy(context, name, policy));
             context.previous().texts(kind.listProperty()).stream()
+                    .filter(
+                            name ->
+                                    !rejectedBefore
+                                            || Objects.equals(
+                                                    kind.existingPolicy(
+                                                            context, name, context.previous()),
+                                                    context.previous().document("PolicyDocument")))
                     .filter(name -> context.changed("PolicyName") || !names.contains(name))
                     .forEach(name -> kind.deletePolicy(context, name, context.previous()));
         }

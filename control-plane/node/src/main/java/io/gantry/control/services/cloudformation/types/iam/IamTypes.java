@@ -66,7 +66,9 @@ public final class IamTypes {
                                 group(),
                                 instanceProfile(),
                                 serviceLinkedRole(),
-                                oidcProvider()),
+                                oidcProvider(),
+                                IamUserTypes.accessKey(),
+                                IamUserTypes.groupAddition()),
                         IamPolicyTypes.all().stream())
                 .toList();
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** {@link LiveStore} without other nodes, for tests. */
+/** {@link LiveStore} without other nodes, for tests and {@code gantry check}. */
 public final class LocalLiveStore implements LiveStore {
     private final Map<WorkerId, Heartbeat> heartbeats = new ConcurrentHashMap<>();
     private final Map<WorkerId, MachineHealth> healths = new ConcurrentHashMap<>();

@@ -1,0 +1,52 @@
+package io.gantry.control.services.cloudformation.resource;
+
+import java.util.Locale;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
+
+/**
+ * Stands in for a resource that is not created. Its stored properties mark it, so it stays skipped
+ * when the settings change.
+ */
+public final class SkippedResource {
+    /** Its only property and attribute. */
+    public static final String REASON = "gantry:Skipped";
+
+    public static final ResourceHandler HANDLER =
+            ResourceHandler.of("Skipped")
+                    .properties(REASON)
+                    .create(
+                            context -> {
+                                context.setAttribute(REASON, context.properties().required(REASON));
+                                return "skipped-"
+                                        + context.stack().logicalId().toLowerCase(Locale.ROOT);
+                            })
+                    .build();
+
+    private SkippedResource() {}
+
+    public static ObjectNode properties(String reason) {
+        return JsonNodeFactory.instance.objectNode().put(REASON, reason);
+    }
+
+    /** A value of the form that the attribute's name suggests, which names nothing. */
+    public static JsonNode attribute(String type, String physicalId, String name) {
+        String service = type.toLowerCase(Locale.ROOT).replaceFirst("^.*?::(\\w*).*", "$1");
+        String kind = name.toLowerCase(Locale.ROOT);
+        return StringNode.valueOf(
+                kind.endsWith("arn")
+                        ? "arn:aws:%s:us-east-1:000000000000:%s:%s"
+                                .formatted(
+                                        service,
+                                        type.substring(type.lastIndexOf(':') + 1)
+                                                .toLowerCase(Locale.ROOT),
+                                        physicalId)
+                        : kind.endsWith("port")
+                                ? "1"
+                                : kind.matches(".*(address|domainname|endpoint)")
+                                        ? physicalId + ".invalid"
+                                        : physicalId);
+    }
+}

@@ -1,0 +1,71 @@
+package io.gantry.control.services.cloudformation.types;
+
+import io.gantry.common.model.Wildcard;
+import io.gantry.control.services.autoscaling.core.GroupAutomation;
+import io.gantry.control.services.cloudformation.template.BoundTemplate;
+import io.gantry.control.services.cloudformation.template.BoundTemplate.Resource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Decides which resources of a template are not created.
+ *
+ * @param types the operator's list, with wildcards
+ */
+public record SkipRules(List<String> types) {
+    public static final SkipRules NONE = new SkipRules(List.of());
+
+    private static final String LISTED =
+            "Skipped: the setting skipped-resource-types lists its type.";
+    private static final String DRAINS =
+            "Not needed: Gantry drains the instances of a group with a termination hook itself.";
+
+    /** The reasons, by logical id. */
+    public Map<String, String> of(BoundTemplate template) {
+        var reasons = new TreeMap<String, String>();
+        Collection<Resource> all = template.resources().values();
+        boolean hooked =
+                all.stream()
+                        .anyMatch(
+                                each ->
+                                        each.type().startsWith("AWS::AutoScaling::")
+                                                && each.properties()
+                                                        .toString()
+                                                        .contains(GroupAutomation.TERMINATING));
+        for (Resource resource : all) {
+            if (types.stream()
+                    .anyMatch(pattern -> Wildcard.FILTER.compile(pattern).test(resource.type()))) {
+                reasons.put(resource.logicalId(), LISTED);
+            } else if (hooked
+                    && (drainsInstances(template, resource)
+                            || (resource.type()
+                                            .matches(
+                                                    "AWS::Lambda::Permission|AWS::SNS::Subscription")
+                                    && resource.dependencies().stream()
+                                            .map(reasons::get)
+                                            .anyMatch(DRAINS::equals)))) {
+                reasons.put(resource.logicalId(), DRAINS);
+            }
+        }
+        return reasons;
+    }
+
+    /** Recognizes the function of the CDK's drain hook, and those like it, by its inline code. */
+    private static boolean drainsInstances(BoundTemplate template, Resource resource) {
+        String code =
+                template.template()
+                        .json()
+                        .path("Resources")
+                        .path(resource.logicalId())
+                        .at("/Properties/Code/ZipFile")
+                        .toString();
+        return resource.type().equals(CustomTypes.FUNCTION)
+                && code.contains("DRAINING")
+                && code.replace("_", "")
+                        .toLowerCase(Locale.ROOT)
+                        .contains("completelifecycleaction");
+    }
+}

@@ -1,0 +1,122 @@
+package io.gantry.control.services.ec2.api;
+
+import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
+import static io.gantry.control.services.ec2.api.Ec2Resources.INSTANCE;
+import static io.gantry.control.services.ec2.core.Ec2State.INSTANCES;
+
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.services.ec2.core.StoredInstance;
+import java.util.List;
+import java.util.Objects;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.ec2.model.DescribeInstanceAttributeRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeInstanceAttributeResponse;
+import software.amazon.awssdk.services.ec2.model.DescribeInstanceCreditSpecificationsRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeInstanceCreditSpecificationsResponse;
+import software.amazon.awssdk.services.ec2.model.InstanceCreditSpecification;
+import software.amazon.awssdk.services.ec2.model.ModifyInstanceAttributeRequest;
+import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
+
+/** Serves the attributes of single instances. */
+final class InstanceAttributes {
+    private InstanceAttributes() {}
+
+    static void serve(Ec2Operations ec2) {
+        ec2.reads(
+                        DescribeInstanceAttributeRequest.class,
+                        "InstanceId! Attribute!",
+                        InstanceAttributes::describe)
+                .on(INSTANCE);
+        ec2.writes(
+                        ModifyInstanceAttributeRequest.class,
+                        "InstanceId! DisableApiTermination",
+                        InstanceAttributes::modify)
+                .on(INSTANCE)
+                .withoutEffect("DisableApiStop", "SourceDestCheck");
+        ec2.reads(
+                DescribeInstanceCreditSpecificationsRequest.class,
+                "InstanceIds",
+                InstanceAttributes::credits);
+    }
+
+    private static SdkPojo describe(Scope scope, DescribeInstanceAttributeRequest request) {
+        ResponseLaunchTemplateData data = scope.get(INSTANCES, request.instanceId()).model().data();
+        var response = DescribeInstanceAttributeResponse.builder().instanceId(request.instanceId());
+        switch (request.attribute()) {
+            case USER_DATA -> response.userData(each -> each.value(data.userData()));
+            case INSTANCE_TYPE ->
+                    response.instanceType(each -> each.value(data.instanceTypeAsString()));
+            case DISABLE_API_STOP ->
+                    response.disableApiStop(
+                            each -> each.value(Boolean.TRUE.equals(data.disableApiStop())));
+            case DISABLE_API_TERMINATION ->
+                    response.disableApiTermination(
+                            each -> each.value(Boolean.TRUE.equals(data.disableApiTermination())));
+            case INSTANCE_INITIATED_SHUTDOWN_BEHAVIOR ->
+                    response.instanceInitiatedShutdownBehavior(
+                            each ->
+                                    each.value(
+                                            Objects.requireNonNullElse(
+                                                    data
+                                                            .instanceInitiatedShutdownBehaviorAsString(),
+                                                    "stop")));
+            default ->
+                    throw UNSUPPORTED.apply(
+                            "Gantry does not support the attribute " + request.attributeAsString());
+        }
+        return response.build();
+    }
+
+    private static void modify(Edit edit, ModifyInstanceAttributeRequest request) {
+        StoredInstance stored = edit.model(INSTANCES, request.instanceId());
+        boolean checked = Vpcs.flag(request.sourceDestCheck(), stored.instance().sourceDestCheck());
+        var instance =
+                stored.instance().toBuilder()
+                        .sourceDestCheck(checked)
+                        .networkInterfaces(
+                                stored.instance()
+                                        .networkInterfaces()
+                                        .getFirst()
+                                        .copy(each -> each.sourceDestCheck(checked)))
+                        .build();
+        var data =
+                stored.data().toBuilder()
+                        .disableApiStop(
+                                Vpcs.flag(
+                                        request.disableApiStop(),
+                                        Boolean.TRUE.equals(stored.data().disableApiStop())))
+                        .disableApiTermination(
+                                Vpcs.flag(
+                                        request.disableApiTermination(),
+                                        Boolean.TRUE.equals(stored.data().disableApiTermination())))
+                        .build();
+        edit.update(INSTANCES, request.instanceId(), _ -> new StoredInstance(instance, data));
+    }
+
+    private static SdkPojo credits(
+            Scope scope, DescribeInstanceCreditSpecificationsRequest request) {
+        var listing =
+                new Listing<StoredInstance, InstanceCreditSpecification>(
+                        INSTANCES,
+                        (_, row) ->
+                                InstanceCreditSpecification.builder()
+                                        .instanceId(row.id())
+                                        .cpuCredits(
+                                                RequestMembers.texts(
+                                                                row.model().data(),
+                                                                "CreditSpecification.CpuCredits")
+                                                        .stream()
+                                                        .findFirst()
+                                                        .orElse("standard"))
+                                        .build(),
+                        new Filters<>(
+                                "instance-id",
+                                InstanceCreditSpecification::instanceId,
+                                _ -> List.of()));
+        var page = listing.page(scope, request, request.instanceIds());
+        return DescribeInstanceCreditSpecificationsResponse.builder()
+                .instanceCreditSpecifications(page.rows())
+                .nextToken(page.nextToken())
+                .build();
+    }
+}

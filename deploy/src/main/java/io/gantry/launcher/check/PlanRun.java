@@ -1,0 +1,211 @@
+package io.gantry.launcher.check;
+
+import io.gantry.common.wire.Shape;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.services.cloudformation.resource.Properties;
+import io.gantry.control.services.cloudformation.resource.ResourceException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkField;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.core.traits.ListTrait;
+import software.amazon.awssdk.utils.builder.Buildable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Sends an {@link OfflineNode} the request that Terraform's provider would make for a resource, as
+ * far as the names of its arguments tell.
+ */
+final class PlanRun {
+    /** Terraform's names for a member, where it has others than the API. */
+    private static final Map<String, String> ALIASES =
+            Map.ofEntries(
+                    Map.entry("Type", "load_balancer_type"),
+                    Map.entry("ImageId", "ami"),
+                    Map.entry("RoleName", "role"),
+                    Map.entry("PolicyDocument", "policy"),
+                    Map.entry("AssumeRolePolicyDocument", "assume_role_policy"),
+                    Map.entry("RuleNumber", "rule_no"),
+                    Map.entry("RuleAction", "action"),
+                    Map.entry("DestinationCidrBlock", "cidr_block"),
+                    Map.entry("DestinationIpv6CidrBlock", "ipv6_cidr_block"),
+                    Map.entry("LoadBalancerNames", "load_balancers"),
+                    Map.entry("PrivateIpAddress", "private_ip"),
+                    Map.entry("AmazonProvidedIpv6CidrBlock", "assign_generated_ipv6_cidr_block"));
+
+    private final OfflineNode node;
+    private final StandIns standIns;
+
+    PlanRun(OfflineNode node) {
+        this.node = node;
+        standIns = new StandIns(node);
+    }
+
+    /** Takes the arguments that are set, with a null for each that is not known yet. */
+    void check(String type, String operation, ObjectNode arguments, Finding.Resource resource) {
+        ObjectNode values = arguments.deepCopy();
+        switch (type.replace("aws_default_", "aws_").replace("aws_alb", "aws_lb")) {
+            case "aws_network_acl" ->
+                    Stream.of("ingress", "egress")
+                            .forEach(
+                                    direction ->
+                                            blocks(values, direction)
+                                                    .forEach(
+                                                            entry ->
+                                                                    call(
+                                                                            "ec2:CreateNetworkAclEntry",
+                                                                            entry.put(
+                                                                                            "egress",
+                                                                                            direction
+                                                                                                    .equals(
+                                                                                                            "egress"))
+                                                                                    .putNull(
+                                                                                            "network_acl_id"),
+                                                                            resource)));
+            case "aws_route_table" ->
+                    blocks(values, "route")
+                            .forEach(
+                                    route ->
+                                            call(
+                                                    "ec2:CreateRoute",
+                                                    route.putNull("route_table_id"),
+                                                    resource));
+            case "aws_network_acl_rule" -> values.put("egress", values.has("egress"));
+            case "aws_instance" ->
+                    values.put("min_count", 1).put("max_count", 1).remove("user_data");
+            case "aws_lb_target_group" ->
+                    values.path("health_check")
+                            .path(0)
+                            .properties()
+                            .forEach(
+                                    each ->
+                                            values.set(
+                                                    "health_check_" + each.getKey(),
+                                                    each.getValue()));
+            case "aws_s3_bucket_server_side_encryption_configuration" ->
+                    values.set("server_side_encryption_configuration", arguments);
+            default -> {}
+        }
+        call(operation, values, resource);
+    }
+
+    private static Stream<ObjectNode> blocks(JsonNode values, String name) {
+        return values.path(name)
+                .valueStream()
+                .filter(JsonNode::isObject)
+                .map(ObjectNode.class::cast);
+    }
+
+    private void call(String name, ObjectNode values, Finding.Resource resource) {
+        Operation<?> operation = node.operation(name);
+        // These take a body, which a plan lacks.
+        if (operation.level() != Operation.Level.WRITE || name.matches("s3:.*Object")) {
+            return;
+        }
+        if (values.path("protocol").asString("").equals("all")) {
+            values.put("protocol", "-1");
+        }
+        try {
+            SdkPojo builder = Shape.Structure.of(operation.type()).newBuilder();
+            ObjectNode request = members(builder, values, operation.name());
+            standIns.fill(request);
+            node.call(
+                    (SdkPojo) ((Buildable) Properties.of(request).into(builder)).build(), resource);
+        } catch (AwsServiceException | ResourceException rejected) {
+            Rejections.report(rejected, false, resource);
+        }
+    }
+
+    /** The arguments under the names of a model's members. */
+    private static ObjectNode members(SdkPojo model, JsonNode values, String operation) {
+        var byName = new HashMap<String, JsonNode>();
+        values.properties()
+                .forEach(
+                        each -> byName.put(MemberCheck.normalized(each.getKey()), each.getValue()));
+        ObjectNode request = JsonNodeFactory.instance.objectNode();
+        for (SdkField<?> field : model.sdkFields()) {
+            String member = field.memberName();
+            boolean ownName =
+                    member.endsWith("Name")
+                            && operation
+                                    .toLowerCase(Locale.ROOT)
+                                    .endsWith(member.replace("Name", "").toLowerCase(Locale.ROOT));
+            Stream.of(
+                            member,
+                            member.replaceFirst("Config$", ""),
+                            ownName ? "name" : ALIASES.getOrDefault(member, member))
+                    .flatMap(name -> Stream.ofNullable(byName.get(MemberCheck.normalized(name))))
+                    .findFirst()
+                    .map(value -> convert(field, value))
+                    .filter(value -> !value.isMissingNode())
+                    .ifPresent(value -> request.set(member, value));
+        }
+        return request.without(List.of("Tags", "tags"));
+    }
+
+    /**
+     * Terraform has a list for each block. A value of another shape than the member's is left out.
+     */
+    private static JsonNode convert(SdkField<?> field, JsonNode value) {
+        Class<?> type = field.marshallingType().getTargetClass();
+        if (value.isNull()) {
+            return value;
+        }
+        if (type == SdkPojo.class) {
+            return members(field.constructor().get(), value.isArray() ? value.path(0) : value, "");
+        }
+        if (type == List.class) {
+            SdkField<?> element = field.getRequiredTrait(ListTrait.class).memberFieldInfo();
+            return JsonNodeFactory.instance
+                    .arrayNode()
+                    .addAll(
+                            value.valueStream()
+                                    .map(item -> convert(element, item))
+                                    .filter(item -> !item.isMissingNode())
+                                    .toList());
+        }
+        return (type == Map.class ? value.isObject() : value.isValueNode())
+                ? value
+                : MissingNode.getInstance();
+    }
+
+    /**
+     * The planned values that ask for something, with a null for each that the configuration sets
+     * and the plan does not know.
+     */
+    static ObjectNode arguments(JsonNode values, JsonNode unknown, JsonNode expressions) {
+        ObjectNode set = JsonNodeFactory.instance.objectNode();
+        for (var each : values.properties()) {
+            String name = each.getKey();
+            JsonNode value = each.getValue();
+            if (value.path(0).isObject()) {
+                ArrayNode blocks = set.putArray(name);
+                for (int index = 0; index < value.size(); index++) {
+                    blocks.add(
+                            arguments(
+                                    value.get(index),
+                                    unknown.path(name).path(index),
+                                    unknown.path(name).path(index)));
+                }
+            } else if (MemberCheck.isSet(value)) {
+                set.set(name, value);
+            }
+        }
+        unknown.propertyStream()
+                .filter(
+                        each ->
+                                each.getValue().asBoolean(false)
+                                        && (expressions.has(each.getKey())
+                                                || each.getKey().equals("name")))
+                .forEach(each -> set.putNull(each.getKey()));
+        return set;
+    }
+}
