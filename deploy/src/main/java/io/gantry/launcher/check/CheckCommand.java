@@ -52,6 +52,8 @@ public final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        // The node in memory would log into the report.
+        System.setProperty("gantry.log", "off");
         var checker = new Checker(parameters);
         List<Checker.Result> results =
                 paths.stream().flatMap(path -> checker.check(path).stream()).toList();

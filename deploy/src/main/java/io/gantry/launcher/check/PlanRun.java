@@ -4,6 +4,7 @@ import io.gantry.common.wire.Shape;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
+import io.gantry.control.services.cloudformation.template.Lookups;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +41,9 @@ final class PlanRun {
                     Map.entry("LoadBalancerNames", "load_balancers"),
                     Map.entry("PrivateIpAddress", "private_ip"),
                     Map.entry("AmazonProvidedIpv6CidrBlock", "assign_generated_ipv6_cidr_block"));
+
+    /** The operations whose members are all named as the arguments are. */
+    private static final String PLAIN = ".*:Create(Vpc|Repository|LogGroup|Role|Policy|User)";
 
     private final OfflineNode node;
     private final StandIns standIns;
@@ -113,6 +117,7 @@ final class PlanRun {
         if (values.path("protocol").asString("").equals("all")) {
             values.put("protocol", "-1");
         }
+        boolean literal = !Lookups.hasUnknown(values);
         try {
             SdkPojo builder = Shape.Structure.of(operation.type()).newBuilder();
             ObjectNode request = members(builder, values, operation.name());
@@ -120,7 +125,14 @@ final class PlanRun {
             node.call(
                     (SdkPojo) ((Buildable) Properties.of(request).into(builder)).build(), resource);
         } catch (AwsServiceException | ResourceException rejected) {
-            Rejections.report(rejected, false, resource);
+            Rejections.report(
+                    rejected,
+                    literal && name.matches(PLAIN),
+                    literal
+                            && !String.valueOf(rejected.getMessage())
+                                    .matches(
+                                            "(?is).*(null|missing|required|must contain|must be specified).*"),
+                    resource);
         }
     }
 

@@ -13,7 +13,7 @@ final class Rejections {
     /** What an installation may have, and the offline node lacks. */
     private static final Pattern ENVIRONMENT =
             Pattern.compile(
-                    "(?i)not ?found|NoSuch|not exist|be found|region|availability zone|mapping for|account|functions|webhook|worker|Prometheus");
+                    "AlreadyExists|NotFound|NoSuch|(?i:not (be )?found|(not|n't) exist|Invalid availability zone|get mapping for| (this|the|another|same|Invalid) (account|region)\\b| webhook | a worker |setting )");
 
     private Rejections() {}
 
@@ -22,8 +22,10 @@ final class Rejections {
      *
      * @param exact whether the request was the one that a deployment makes; otherwise only an
      *     unsupported feature counts
+     * @param literal whether it had no stand-in, so that the error is worth showing
      */
-    static void report(RuntimeException failure, boolean exact, Finding.Resource resource) {
+    static void report(
+            RuntimeException failure, boolean exact, boolean literal, Finding.Resource resource) {
         String text =
                 failure instanceof AwsServiceException error
                         ? "%s (%s)"
@@ -36,7 +38,7 @@ final class Rejections {
         }
         if (UNSUPPORTED.matcher(text).find() || (exact && !ENVIRONMENT.matcher(text).find())) {
             resource.missing(text, Advice.CORRECT);
-        } else if (exact) {
+        } else if (exact || literal) {
             resource.partlyChecked("a new installation answers: " + text);
         } else {
             resource.partlyChecked();

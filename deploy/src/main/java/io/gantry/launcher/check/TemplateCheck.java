@@ -30,6 +30,10 @@ final class TemplateCheck {
                     "AWS::ECS::TaskSet", "CreateTaskSet",
                     "AWS::ECS::CapacityProvider", "CreateCapacityProvider");
 
+    /** A loop may depend on the region, and cannot stay undecided. */
+    private static final PseudoParameters FOR_LOOPS =
+            new PseudoParameters(OfflineNode.ACCOUNT, "us-east-1", "check", null, List.of());
+
     private TemplateCheck() {}
 
     /** A parameter with neither a value nor a default is unknown, and decides no condition. */
@@ -40,17 +44,24 @@ final class TemplateCheck {
                     given.containsKey(parameter.name())
                             ? given.get(parameter.name())
                             : parameter.defaultValue();
-            if (value != null && !parameter.isSsmValue()) {
+            if (value != null
+                    && (!parameter.isSsmValue()
+                            || (given.containsKey(parameter.name())
+                                    && parameter.type().contains("List")))) {
                 if (given.containsKey(parameter.name())) {
                     parameter.validate(value);
                 }
                 values.put(parameter.name(), value);
             }
         }
-        BoundTemplate bound = template.bind(PseudoParameters.UNKNOWN, values);
+        BoundTemplate bound =
+                template.bind(
+                        template.json().has("Resources") ? PseudoParameters.UNKNOWN : FOR_LOOPS,
+                        values);
         Map<String, List<String>> problems = bound.problems(ResourceTypes::find);
         Map<String, String> skipped = SkipRules.NONE.of(bound);
-        List<String> functions = FunctionSupport.unsupported(bound, skipped.keySet(), _ -> false);
+        // The setting "functions" is not known here.
+        List<String> functions = FunctionSupport.unsupported(bound, skipped.keySet(), _ -> true);
         var findings = new LinkedHashMap<String, Finding.Resource>();
         var deployed = new HashMap<String, Finding.Resource>();
         for (String id : bound.template().resources().keySet()) {
@@ -75,7 +86,7 @@ final class TemplateCheck {
                 new OfflineNode(
                         OfflineNode.regionOf(
                                 bound.template().json().path("Resources").toString()))) {
-            new TemplateRun(node).run(template, values, deployed);
+            new TemplateRun(node).run(bound, values, deployed);
         }
         return findings.values().stream()
                 .flatMap(resource -> resource.findings().stream())

@@ -54,8 +54,11 @@ final class TemplateRun implements Lookups, Providers {
 
     /** Adds to the findings, which are by logical id. */
     void run(
-            Template template, Map<String, String> values, Map<String, Finding.Resource> findings) {
+            BoundTemplate unplaced,
+            Map<String, String> values,
+            Map<String, Finding.Resource> findings) {
         BoundTemplate bound;
+        Template template = unplaced.template();
         var known = new HashMap<>(values);
         for (Parameter parameter : template.parameters().values()) {
             String name = parameter.defaultValue();
@@ -78,7 +81,7 @@ final class TemplateRun implements Lookups, Providers {
                                     List.of()),
                             known);
         } catch (TemplateException forAnotherRegion) {
-            bound = template.bind(PseudoParameters.UNKNOWN, known);
+            bound = unplaced;
         }
 
         for (BoundTemplate.Resource declared : bound.resources().values()) {
@@ -133,7 +136,7 @@ final class TemplateRun implements Lookups, Providers {
             handler.configure(context);
             created.put(id, context);
         } catch (AwsServiceException | ResourceException | TemplateException rejected) {
-            Rejections.report(rejected, !inexact.contains(id), resource);
+            Rejections.report(rejected, !inexact.contains(id), false, resource);
         }
     }
 

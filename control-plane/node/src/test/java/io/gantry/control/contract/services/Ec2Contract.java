@@ -690,6 +690,7 @@ final class Ec2Contract extends ServiceContract<Ec2Client> {
 
     private void lookups() {
         read(c -> c.describeRegions());
+        read(c -> c.describeVpcEndpointServices());
         read(c -> c.describeImages());
         read(c -> c.describeVpnGateways());
         read(c -> c.describeInstanceTypeOfferings(_ -> {}));
@@ -777,10 +778,14 @@ final class Ec2Contract extends ServiceContract<Ec2Client> {
                                                 r.imageId("ami-1")
                                                         .minCount(1)
                                                         .maxCount(1)
+                                                        .securityGroupIds(group.name())
+                                                        .userData("")
                                                         .subnetId(subnet.name())
                                                         .tagSpecifications(tagsFor("instance"))))
                 .creates(instance, arn("instance", "*"))
-                .needs("ec2:RunInstances", subnet::arn);
+                .needs("ec2:RunInstances", subnet::arn)
+                .needs("ec2:RunInstances", group::arn)
+                .needs("iam:PassRole", () -> "arn:aws:iam::123456789012:role/*");
         read(
                 c ->
                         c.describeInstanceAttribute(

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.cloudformation.types.TestStack;
+import io.gantry.control.services.ecs.core.command.InstanceCommand;
+import io.gantry.control.services.ecs.core.command.InstanceCommand.NamedAttribute;
 import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.autoscaling.model.LaunchTemplateOverrides;
 import software.amazon.awssdk.services.autoscaling.model.LaunchTemplateSpecification;
@@ -16,6 +20,9 @@ import software.amazon.awssdk.services.cloudwatch.model.Dimension;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDatum;
 import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.ContainerStateChange;
+import software.amazon.awssdk.services.ecs.model.NetworkBinding;
+import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.ssm.SsmClient;
 
 /** Launch configurations, weights, hooks, policies and single instances. */
@@ -272,6 +279,8 @@ Policy: {Type: AWS::AutoScaling::ScalingPolicy, Properties: {AutoScalingGroupNam
 Hook: {Type: AWS::AutoScaling::LifecycleHook, Properties: {AutoScalingGroupName: !Ref Group, LifecycleTransition: 'autoscaling:EC2_INSTANCE_TERMINATING'}}
 Drain: {Type: AWS::Lambda::Function, Properties: {Code: {ZipFile: "set_state('DRAINING'); complete_lifecycle_action()"}}}
 Invoke: {Type: AWS::Lambda::Permission, Properties: {FunctionName: !GetAtt Drain.Arn}}
+Force: {Type: AWS::Lambda::Function}
+Destroyer: {Type: Custom::AsgDestroyer, Properties: {ServiceToken: !GetAtt Force.Arn}}
 Key: {Type: AWS::EC2::KeyPair, Properties: {KeyName: ssh, KeyType: ed25519}}
 Single:
   Type: AWS::EC2::Instance
@@ -294,5 +303,65 @@ Single:
                 .startsWith("-----BEGIN OPENSSH PRIVATE KEY");
         stack.delete();
         assertThat(f.running).isEmpty();
+    }
+
+    @Test
+    void aMachineIsATargetWhileATaskPublishesThePort() {
+        var elb = f.node.client(ElasticLoadBalancingV2Client.builder());
+        f.node.settlesBeforeWaiting = true;
+        String arn =
+                elb.createTargetGroup(
+                                r ->
+                                        r.name("web")
+                                                .protocol("HTTP")
+                                                .port(80)
+                                                .healthCheckPort("80")
+                                                .vpcId(
+                                                        f.ec2.describeVpcs()
+                                                                .vpcs()
+                                                                .getFirst()
+                                                                .vpcId()))
+                        .targetGroups()
+                        .getFirst()
+                        .targetGroupArn();
+        Supplier<List<String>> states =
+                () -> {
+                    f.pass(3);
+                    return elb
+                            .describeTargetHealth(r -> r.targetGroupArn(arn))
+                            .targetHealthDescriptions()
+                            .stream()
+                            .map(each -> each.targetHealth().stateAsString())
+                            .toList();
+                };
+        f.create(r -> r.desiredCapacity(1).targetGroupARNs(arn));
+        f.join();
+        f.node.submit(
+                new InstanceCommand.PutAttributes(
+                        List.of(
+                                new NamedAttribute(
+                                        f.joined.values().iterator().next(),
+                                        "gantry.private-ip",
+                                        "192.0.2.1"))));
+        assertThat(states.get()).isEmpty();
+        for (int round = 0; round < 2; round++) {
+            String task = runTask();
+            var container =
+                    ContainerStateChange.builder()
+                            .containerName("web")
+                            .status("RUNNING")
+                            .networkBindings(
+                                    NetworkBinding.builder()
+                                            .containerPort(80)
+                                            .hostPort(80)
+                                            .protocol("tcp")
+                                            .build())
+                            .build();
+            f.ecs.submitTaskStateChange(
+                    r -> r.cluster("blue").task(task).status("RUNNING").containers(container));
+            assertThat(states.get()).containsExactly("unused");
+            f.ecs.submitTaskStateChange(r -> r.cluster("blue").task(task).status("STOPPED"));
+            assertThat(states.get()).containsExactly("draining");
+        }
     }
 }

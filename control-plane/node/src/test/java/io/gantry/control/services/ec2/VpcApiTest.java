@@ -135,8 +135,7 @@ class VpcApiTest {
                                         ec2.createVpc(
                                                 r ->
                                                         r.cidrBlock("10.0.0.0/16")
-                                                                .amazonProvidedIpv6CidrBlock(
-                                                                        true))))
+                                                                .ipv6IpamPoolId("ipam-pool-1"))))
                 .isEqualTo("UnsupportedOperation");
         assertThat(
                         code(

@@ -92,13 +92,13 @@ class LoadBalancersTest {
                                                 .securityGroups("sg-1")));
         assertRejected(
                 "ValidationError",
-                "dualstack",
+                "dualstack-without-public-ipv4",
                 () ->
                         elb.createLoadBalancer(
                                 r ->
                                         r.name("web")
                                                 .subnets(fixture.subnets)
-                                                .ipAddressType("dualstack")));
+                                                .ipAddressType("dualstack-without-public-ipv4")));
         assertRejected(
                 "LoadBalancerNotFound",
                 "not found",
@@ -156,7 +156,11 @@ class LoadBalancersTest {
         assertRejected(
                 "ValidationError",
                 "not supported",
-                () -> setAttribute(arn, "access_logs.s3.enabled", "true"));
+                () ->
+                        setAttribute(
+                                fixture.balancer("tcp", "network"),
+                                "secondary_ips.auto_assigned.per_subnet",
+                                "1"));
         assertRejected(
                 "ValidationError",
                 "between 1 and 4000",

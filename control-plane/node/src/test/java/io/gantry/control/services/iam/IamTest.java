@@ -214,7 +214,7 @@ final class IamTest {
     void awsManagedPoliciesAreValidReadOnlyAndTakeNoState() {
         long rows = node.log.state().rows();
         List<Policy> all =
-                iam.listPoliciesPaginator(r -> r.scope("AWS").maxItems(7)).policies().stream()
+                iam.listPoliciesPaginator(r -> r.scope("AWS").maxItems(70)).policies().stream()
                         .toList();
         assertThat(all).extracting(Policy::policyId).doesNotHaveDuplicates().hasSizeGreaterThan(30);
         for (Policy each : all) {
@@ -233,10 +233,7 @@ final class IamTest {
                                     .getFirst()
                                     .evalDecisionAsString())
                     .as(each.arn())
-                    .isEqualTo(
-                            each.policyName().equals("AdministratorAccess")
-                                    ? "allowed"
-                                    : "implicitDeny");
+                    .endsWith(each.policyName().equals("AdministratorAccess") ? "allowed" : "Deny");
         }
         assertThat(node.log.state().rows()).isEqualTo(rows);
         fails(

@@ -144,7 +144,11 @@ final class NetworkUpdates {
                 networks.add(vpc);
             }
         }
-        seen.forEach(state -> addPeers(installation, state.state(), root, networks));
+        if (networks.stream().anyMatch(vpc -> !vpc.peerings().isEmpty())) {
+            installation
+                    .everywhere()
+                    .forEach(region -> addPeers(installation, region, root, networks));
+        }
         networks.replaceAll(vpc -> BalancerRoutes.addTo(root, vpc));
         var serviceConnect = new ArrayList<ServiceConnectNamespace>();
         for (ClusterState state : seen) {

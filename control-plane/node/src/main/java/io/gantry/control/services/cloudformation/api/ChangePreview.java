@@ -12,6 +12,7 @@ import io.gantry.control.services.cloudformation.deployment.StackLookups;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.resource.SkippedResource;
 import io.gantry.control.services.cloudformation.template.BoundTemplate;
+import io.gantry.control.services.cloudformation.template.InitMetadata;
 import io.gantry.control.services.cloudformation.template.Lookups;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
 import java.util.ArrayList;
@@ -132,7 +133,10 @@ final class ChangePreview {
         ResourceHandler handler = Objects.requireNonNull(ResourceTypes.find(resource.type()));
         ResourceInput before = documents.read(current.properties(), ResourceInput.class);
         var lookups = new Predicted();
-        ObjectNode written = proposal.template().properties(resource.logicalId(), lookups);
+        ObjectNode written =
+                InitMetadata.keep(
+                        before.written(),
+                        proposal.template().properties(resource.logicalId(), lookups));
         var names = new TreeSet<>(ResourceInput.differences(before.written(), written));
         written.propertyStream()
                 .filter(each -> Lookups.hasUnknown(each.getValue()))

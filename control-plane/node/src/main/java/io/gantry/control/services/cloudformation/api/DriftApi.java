@@ -51,7 +51,7 @@ public record DriftApi(StackDocuments documents) {
     }
 
     private SdkPojo detect(RequestContext context, DetectStackDriftRequest request) {
-        context.requireLevel(DriftReport.LEVEL, StackRequests.INVALID);
+        context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
         StackRow stack = stack(context.state(), request.stackName());
         require(
                 stack.status().isUpdatable(),
@@ -107,7 +107,7 @@ public record DriftApi(StackDocuments documents) {
                 reader.read(
                         request -> context.forward(row.logicalId(), request),
                         context.region().region(),
-                        current.id());
+                        documents.attributes(current).path("GroupId").asString(current.id()));
         return (found == null
                         ? drift.stackResourceDriftStatus("DELETED")
                         : compare(
@@ -134,7 +134,7 @@ public record DriftApi(StackDocuments documents) {
             String name = property.getKey();
             String wanted = property.getValue().asString("");
             if (wanted.isEmpty()
-                    || name.endsWith("Document")
+                    || name.matches(".*Document|LaunchConfigurationName")
                     || handler.isWithoutEffect(name)
                     || input.secrets().anyMatch(wanted::contains)
                     || model.sdkFields().stream()

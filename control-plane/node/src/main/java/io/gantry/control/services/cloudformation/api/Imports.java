@@ -5,7 +5,6 @@ import static io.gantry.control.services.cloudformation.api.StackRequests.requir
 
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.services.cloudformation.api.ChangePreview.Planned;
-import io.gantry.control.services.cloudformation.core.DriftReport;
 import io.gantry.control.services.cloudformation.core.StackRow;
 import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.deployment.StackCalls;
@@ -14,14 +13,12 @@ import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.types.ResourceReader;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import software.amazon.awssdk.services.cloudformation.model.CreateChangeSetRequest;
 import software.amazon.awssdk.services.cloudformation.model.ResourceIdentifierSummary;
 import software.amazon.awssdk.services.cloudformation.model.ResourceToImport;
@@ -39,17 +36,11 @@ final class Imports {
             Proposal proposal,
             StackCalls calls,
             List<Planned> changes) {
-        context.requireLevel(DriftReport.LEVEL, StackRequests.INVALID);
+        context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
         var wanted = new HashMap<String, ResourceToImport>();
         request.resourcesToImport().forEach(each -> wanted.put(each.logicalResourceId(), each));
         require(!wanted.isEmpty(), "An import needs ResourcesToImport.");
-        Set<String> owned =
-                context.state()
-                        .get(StackState.RESOURCES)
-                        .values()
-                        .flatMap(row -> Stream.ofNullable(row.instances().current()))
-                        .map(each -> each.type() + each.id())
-                        .collect(Collectors.toCollection(HashSet::new));
+        Set<String> owned = StackState.owned(context.node().replica().state(), context.region());
         var planned = new ArrayList<Planned>();
         for (Planned change : changes) {
             String logicalId = change.logicalId();

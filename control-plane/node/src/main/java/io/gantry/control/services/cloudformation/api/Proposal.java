@@ -16,6 +16,7 @@ import io.gantry.control.services.cloudformation.core.Declaration.Retention;
 import io.gantry.control.services.cloudformation.core.PhysicalResource;
 import io.gantry.control.services.cloudformation.core.Revision;
 import io.gantry.control.services.cloudformation.core.StackRow;
+import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudformation.deployment.ParameterValue;
 import io.gantry.control.services.cloudformation.deployment.StackCalls;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
@@ -94,6 +95,11 @@ record Proposal(
                     ResourceTypes::find,
                     skipped,
                     new StackLookups(context.state(), templates.documents(), calls, _ -> null));
+            if (!skipped.isEmpty()
+                    || template.source().has("Transform")
+                    || body.contains("GetStackOutput")) {
+                context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
+            }
             if (previous != null) {
                 Transforms.validateUpdate(template);
             }

@@ -14,6 +14,7 @@ import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.resource.SkippedResource;
+import io.gantry.control.services.cloudformation.template.InitMetadata;
 import io.gantry.control.services.cloudformation.types.ResourceReader;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,10 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
         }
         ResourceHandler handler = run.handler(type);
         StackLookups lookups = run.lookups();
-        ObjectNode written = run.template().properties(row.logicalId(), lookups);
+        ObjectNode written =
+                InitMetadata.keep(
+                        before == null ? null : before.written(),
+                        run.template().properties(row.logicalId(), lookups));
         Map<String, String> tags = handler.hasTags() ? run.revision().tags() : Map.of();
 
         // The template of a nested stack can change under the same URL.
@@ -91,6 +95,10 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
             if (found == null) {
                 throw new ResourceException(
                         "The resource %s does not exist.".formatted(importedId));
+            }
+            if (StackState.owned(run.node().replica().state(), run.region())
+                    .contains(type + importedId)) {
+                throw new ResourceException("%s already belongs to a stack.".formatted(importedId));
             }
             return next.imported(
                     token,
@@ -131,14 +139,20 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
                 .toList();
     }
 
-    /** The data that the custom resources among the dependencies have returned with NoEcho. */
+    /**
+     * The data that the custom resources among the dependencies have returned with NoEcho, and
+     * access keys.
+     */
     private Stream<String> noEchoAttributes() {
         return Objects.requireNonNull(row.declaration()).dependencies().stream()
                 .flatMap(
                         id ->
                                 Stream.ofNullable(
                                         StackLookups.current(run.state(), run.stack().key(), id)))
-                .filter(each -> StackState.isCustom(each.type()))
+                .filter(
+                        each ->
+                                StackState.isCustom(each.type())
+                                        || each.type().equals("AWS::IAM::AccessKey"))
                 .map(run.documents()::attributes)
                 .filter(data -> data.has(ResourceContext.NO_ECHO))
                 .flatMap(data -> JsonDifference.values(data, MissingNode.getInstance()));

@@ -9,8 +9,6 @@ import software.amazon.awssdk.services.cloudformation.model.StackResourceDriftSt
 /** The last drift detection of a stack, with the resources that were checked. */
 public record DriftReport(
         String detectionId, String stackId, long atMillis, List<StackResourceDrift> resources) {
-    /** The feature level of drift detection and imports. */
-    public static final int LEVEL = 3;
 
     /** By the stack's key. */
     public static final ResourceType<DriftReport> TYPE =

@@ -1,14 +1,18 @@
 package io.gantry.control.services.cloudformation.core;
 
+import io.gantry.common.check.Check;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.aws.core.StoredItem;
+import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Deadline;
 import io.gantry.control.kernel.state.Present;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,6 +69,9 @@ public final class StackState {
 
     private static final StoredItem.Kind STACK =
             new StoredItem.Kind("Documents of stacks", "delete the stack, and deploy it again");
+
+    /** The feature level of transforms, skipped resources, imports and drift detection. */
+    public static final int EXTENSIONS_LEVEL = 3;
 
     private StackState() {}
 
@@ -214,6 +221,34 @@ public final class StackState {
         tx.get(table)
                 .keys(stack + '/', key -> key.startsWith(stack + '/'))
                 .forEach(key -> tx.remove(table, key));
+    }
+
+    /**
+     * The type and id of each resource that a stack of the region has, or of the account if the
+     * type is global.
+     */
+    public static Set<String> owned(State root, AccountRegion region) {
+        var owned = new HashSet<String>();
+        root.everywhere()
+                .forEach(
+                        state -> {
+                            AccountRegion there = Check.present(state.realm(), "realm").home();
+                            state.get(RESOURCES)
+                                    .values()
+                                    .flatMap(row -> row.instances().all())
+                                    .filter(
+                                            each ->
+                                                    there.equals(region)
+                                                            || (there.account()
+                                                                            .equals(
+                                                                                    region
+                                                                                            .account())
+                                                                    && each.type()
+                                                                            .matches(
+                                                                                    "AWS::(IAM|S3)::.*")))
+                                    .forEach(each -> owned.add(each.type() + each.id()));
+                        });
+        return owned;
     }
 
     private static void forget(Tx tx, String stack) {

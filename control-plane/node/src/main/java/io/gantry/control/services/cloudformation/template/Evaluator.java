@@ -3,6 +3,7 @@ package io.gantry.control.services.cloudformation.template;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,6 +35,8 @@ final class Evaluator {
 
     private final Scope scope;
     private final Lookups lookups;
+    private final RuleFunctions rules;
+    private final Map<JsonNode, JsonNode> stackOutputs = new HashMap<>();
     private final BiFunction<String, String, Optional<Boolean>> conditions;
     private final List<Use> uses = new ArrayList<>();
     private final Set<String> imports = new TreeSet<>();
@@ -55,6 +58,7 @@ final class Evaluator {
             BiFunction<String, String, Optional<Boolean>> conditions) {
         this.scope = scope;
         this.lookups = lookups;
+        rules = new RuleFunctions(scope, lookups);
         this.conditions = conditions;
     }
 
@@ -187,12 +191,14 @@ final class Evaluator {
                 yield Values.list(region == null ? null : lookups.zones(region));
             }
             case "Fn::Length", "Fn::ToJsonString" -> extension(function, argument, place);
-            case "Fn::GetStackOutput" -> stackOutput(evaluate(argument, place), place);
+            case "Fn::GetStackOutput" ->
+                    stackOutputs.computeIfAbsent(
+                            evaluate(argument, place), source -> stackOutput(source, place));
             default -> {
                 if (place.startsWith("/Rules/")
                         && Set.of("Fn::RefAll", "Fn::ValueOf", "Fn::ValueOfAll")
                                 .contains(function)) {
-                    yield RuleFunctions.call(function, argument, scope, lookups, place);
+                    yield rules.call(function, argument, place);
                 }
                 throw TemplateException.error(
                         place, "Encountered unsupported function: " + function);

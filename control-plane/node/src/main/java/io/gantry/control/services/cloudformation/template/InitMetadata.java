@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -14,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Appends to user data, as comments, the commands and files with which cfn-init would configure the
  * ECS agent.
  */
-final class InitMetadata {
+public final class InitMetadata {
     private InitMetadata() {}
 
     static ObjectNode addTo(
@@ -45,18 +46,42 @@ final class InitMetadata {
                     "UserData",
                     steps.stream().anyMatch(Lookups::hasUnknown)
                             ? null
-                            : append(owner.get("UserData").asString(), steps, place));
+                            : append(owner.get("UserData").asString(), steps));
         }
         return result;
     }
 
-    private static String append(String base64, List<JsonNode> steps, String place) {
-        String script;
-        try {
-            script = new String(Base64.getMimeDecoder().decode(base64), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException malformed) {
-            throw TemplateException.format(place, "The user data must be in Base64.");
+    /**
+     * The stored properties if the new ones only add the comments, which release 0.2.0 lacks. That
+     * must replace nothing.
+     */
+    public static ObjectNode keep(@Nullable ObjectNode stored, ObjectNode written) {
+        if (stored == null || !stored.findPath("UserData").isString()) {
+            return written;
         }
+        String before = stored.findPath("UserData").asString();
+        ObjectNode without = written.deepCopy();
+        ObjectNode owner = without.findParent("UserData");
+        if (owner == null
+                || !decode(owner.path("UserData").asString(""))
+                        .startsWith(decode(before) + '\n' + UserData.INIT_PREFIX)) {
+            return written;
+        }
+        owner.put("UserData", before);
+        return without.equals(stored) ? stored : written;
+    }
+
+    /** Empty for text that is not Base64, which its API rejects. */
+    private static String decode(String base64) {
+        try {
+            return new String(Base64.getMimeDecoder().decode(base64), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException malformed) {
+            return "";
+        }
+    }
+
+    private static String append(String base64, List<JsonNode> steps) {
+        String script = decode(base64);
         String comments =
                 steps.stream()
                         .flatMap(

@@ -1,6 +1,7 @@
 package io.gantry.control.services.cloudformation.template;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -25,7 +26,11 @@ public final class Transforms {
 
     static ObjectNode apply(ObjectNode source) {
         ObjectNode json = source.objectNode().setAll(source);
-        for (String name : of(source)) {
+        List<String> names = of(source);
+        if (Set.copyOf(names).size() < names.size()) {
+            throw TemplateException.format("/Transform", "A transform is listed twice.");
+        }
+        for (String name : names) {
             switch (name) {
                 case EXTENSIONS -> {}
                 case BLUE_GREEN -> json.remove("Hooks");

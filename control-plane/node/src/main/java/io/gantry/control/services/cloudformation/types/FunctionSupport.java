@@ -34,8 +34,8 @@ public final class FunctionSupport {
             BoundTemplate template, Set<String> skipped, Predicate<String> hasWebhook) {
         var users = new HashMap<String, List<Resource>>();
         for (Resource resource : template.resources().values()) {
-            // The CDK names a log group after each function.
-            if (!resource.type().equals("AWS::Logs::LogGroup")) {
+            // The CDK names a log group after each function, and policies name functions.
+            if (!resource.type().matches("AWS::Logs::LogGroup|AWS::IAM::.*")) {
                 resource.dependencies()
                         .forEach(
                                 id ->

@@ -174,7 +174,10 @@ public record ResourceReader(
                                         .orElse(null);
         if (model == null
                 || RequestMembers.text(model, "status").equals("INACTIVE")
-                || !RequestMembers.texts(model, identifier).stream().allMatch(id::equals)) {
+                || RequestMembers.valueOf(model, "DeletedDate") != null
+                || !RequestMembers.texts(model, identifier.equals("Id") ? "ARN" : identifier)
+                        .stream()
+                        .allMatch(id::equals)) {
             return null;
         }
         ObjectNode values =

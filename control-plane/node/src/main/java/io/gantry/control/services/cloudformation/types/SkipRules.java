@@ -23,6 +23,14 @@ public record SkipRules(List<String> types) {
     private static final String DRAINS =
             "Not needed: Gantry drains the instances of a group with a termination hook itself.";
 
+    /** The custom resources of AWS's published patterns for EC2 capacity. */
+    private static final Map<String, String> UNNEEDED =
+            Map.of(
+                    "Custom::AsgDestroyer",
+                    "Not needed: a stack terminates the instances of a group that it deletes.",
+                    "Custom::CustomEniTrunking",
+                    "Not needed: an instance has no limit of network interfaces.");
+
     /** The reasons, by logical id. */
     public Map<String, String> of(BoundTemplate template) {
         var reasons = new TreeMap<String, String>();
@@ -39,6 +47,8 @@ public record SkipRules(List<String> types) {
             if (types.stream()
                     .anyMatch(pattern -> Wildcard.FILTER.compile(pattern).test(resource.type()))) {
                 reasons.put(resource.logicalId(), LISTED);
+            } else if (UNNEEDED.containsKey(resource.type())) {
+                reasons.put(resource.logicalId(), UNNEEDED.get(resource.type()));
             } else if (hooked
                     && (drainsInstances(template, resource)
                             || (resource.type()

@@ -191,10 +191,16 @@ final class StackTypes {
                         .formatted(stack.stackId(), verb, reason));
     }
 
+    /** An import counts as an update. */
     private static Stack describe(ResourceContext context, String id) {
-        return context.call(
-                        DescribeStacksRequest.builder().stackName(id), DescribeStacksResponse.class)
-                .stacks()
-                .getFirst();
+        Stack stack =
+                context.call(
+                                DescribeStacksRequest.builder().stackName(id),
+                                DescribeStacksResponse.class)
+                        .stacks()
+                        .getFirst();
+        return stack.toBuilder()
+                .stackStatus(stack.stackStatusAsString().replace("IMPORT_", "UPDATE_"))
+                .build();
     }
 }

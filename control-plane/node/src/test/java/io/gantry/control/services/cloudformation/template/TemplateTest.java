@@ -143,8 +143,7 @@ class TemplateTest {
             !Sub '${Ports}'               | variable Ports in Fn::Sub expression does not resolve to a string
             !Cidr [10.0.0.0/24, 3, 7]     | cannot take 3 blocks
             !Jion [a, []]                 | unsupported function: Fn::Jion
-            !Transform {Name: a}          | does not run transforms
-            {a: 1, a: 2}                  | (line 14, column 17): duplicate key 'a'
+            !Transform {Name: a}          | does not run this transform
             ~                             | [/Resources/A/Properties/V] 'null' values are not allowed
             *                             | YAML not well-formed. (line 14
             '{{resolve:vault:a}}'         | [/Resources/A] Incorrect format
@@ -295,12 +294,12 @@ class TemplateTest {
         assertRejected("{\"a\": ${PORT}}", "fill in placeholders");
         assertRejected("", "unsupported structure");
         assertRejected(
-                "{\"Resources\": {},\n\"Resources\": {}}",
-                "JSON not well-formed. (line 2, column 1): duplicate key 'Resources'");
+                "{\"Resources\": {\"A\": {\"Type\": \"T\"}},\n\"Resources\": {}}",
+                "At least one Resources member");
         assertRejected("{\"Resources\": {\n", "JSON not well-formed. (line 2");
         assertRejected(
-                "Transform: AWS::Serverless-2016-10-31\n" + withValue("a"),
-                "[/Transform] Gantry does not run transforms");
+                "Transform: OwnMacro\n" + withValue("a"),
+                "[/Transform] Gantry does not run this transform");
         assertRejected(
                 "Resources: {A: {Type: T, Propertise: {}}}",
                 "[/Resources/A] Invalid template resource property [Propertise]");

@@ -366,6 +366,13 @@ class EcsTypesTest {
     void anExpressServiceIsDeployed() {
         new Iam(node.client(IamClient.builder()))
                 .role("run", Iam.trust("Service", "ecs-tasks.amazonaws.com"));
+        IamClient iam = node.client(IamClient.builder());
+        new Iam(iam).role("infrastructure", Iam.trust("Service", "ecs.amazonaws.com"));
+        iam.attachRolePolicy(
+                r ->
+                        r.roleName("infrastructure")
+                                .policyArn(
+                                        "arn:aws:iam::aws:policy/service-role/AmazonECSInfrastructureRoleforExpressGatewayServices"));
         String template =
                 """
                 Resources:
@@ -373,7 +380,7 @@ class EcsTypesTest {
                     Type: AWS::ECS::ExpressGatewayService
                     Properties:
                       ExecutionRoleArn: run
-                      InfrastructureRoleArn: run
+                      InfrastructureRoleArn: infrastructure
                       PrimaryContainer: {Image: %s}
                       %s
                 """;

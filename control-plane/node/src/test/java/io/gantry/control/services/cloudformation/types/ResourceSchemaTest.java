@@ -132,7 +132,7 @@ class ResourceSchemaTest {
         assertMembers(
                 each -> each.isActedOn() && !each.word().endsWith("~") && each.replaces(),
                 """
-                VPC.InstanceTenancy Instance.InstanceType Instance.SecurityGroupIds Instance.UserData UserToGroupAddition.GroupName CapacityProvider.AutoScalingGroupProvider
+                VPC.InstanceTenancy Instance.InstanceType Instance.UserData UserToGroupAddition.GroupName CapacityProvider.AutoScalingGroupProvider
                 Delivery.FieldDelimiter Schedule.GroupName
                 """);
     }

@@ -88,6 +88,12 @@ class TrafficShiftTest extends BalancedFixture {
     }
 
     @Test
+    void aFirstDeploymentLeavesRulesThatServeItAsTheyAre() {
+        serveWith(d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(1));
+        assertThat(ForwardActions.weights(office.log.state(), PRODUCTION)).containsOnlyKeys(BLUE);
+    }
+
+    @Test
     void linearShiftsInSteps() {
         serveWith(
                 d ->

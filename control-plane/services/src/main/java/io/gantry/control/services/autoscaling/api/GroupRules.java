@@ -7,8 +7,11 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.autoscaling.controller.MachineSpecs;
+import io.gantry.control.services.autoscaling.controller.UserDataText;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
+import io.gantry.control.services.autoscaling.core.LaunchData;
 import io.gantry.control.services.autoscaling.core.StoredGroup;
+import io.gantry.control.services.autoscaling.core.UserData;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
 import java.util.List;
@@ -92,7 +95,13 @@ final class GroupRules {
                                     before.desiredCapacity(), group.minSize(), group.maxSize());
             validateDesired(group, desired);
             if (sources == 1) {
-                MachineSpecs.choices(state, StoredGroup.created(group));
+                MachineSpecs.choices(state, StoredGroup.created(group)).stream()
+                        .map(
+                                spec ->
+                                        LaunchData.of(
+                                                state, spec.template(), spec.configuration(), ""))
+                        .distinct()
+                        .forEach(data -> UserData.validate(UserDataText.decode(data.userData())));
             }
             return next.desiredCapacity(desired).build();
         } catch (IllegalArgumentException rejected) {
@@ -171,6 +180,9 @@ final class GroupRules {
             String weight = Objects.requireNonNullElse(override.weightedCapacity(), "1");
             INVALID.unless(
                     weight.matches("[1-9][0-9]{0,2}"), "WeightedCapacity must be from 1 to 999.");
+            INVALID.unless(
+                    weight.equals("1") || override.instanceType() != null,
+                    "An override with a WeightedCapacity needs an InstanceType.");
             INVALID.unless(
                     state.level() >= AutoScalingState.LEVEL
                             || (weight.equals("1") && override.instanceRequirements() == null),

@@ -6,11 +6,16 @@ import static io.gantry.control.services.autoscaling.api.Groups.INVALID;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
+import io.gantry.control.services.autoscaling.core.Machine;
+import io.gantry.control.services.elb.core.ElbCommands;
 import io.gantry.control.services.elb.core.ElbState;
+import io.gantry.control.services.elb.core.TargetRow;
+import io.gantry.control.services.elb.core.Targets;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.autoscaling.model.AttachLoadBalancerTargetGroupsRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeLoadBalancerTargetGroupsRequest;
@@ -21,6 +26,8 @@ import software.amazon.awssdk.services.autoscaling.model.LoadBalancerTargetGroup
 /** Serves the operations that attach target groups to a group. */
 public final class TargetGroupAttachments {
     private static final int MAX_TARGET_GROUPS = 50;
+    private static final String TOO_MANY =
+            "A group can have at most %d target groups.".formatted(MAX_TARGET_GROUPS);
 
     private TargetGroupAttachments() {}
 
@@ -36,25 +43,43 @@ public final class TargetGroupAttachments {
                         })
                 .on(GROUP);
         service.writeVoid(
-                        DetachLoadBalancerTargetGroupsRequest.class,
-                        (context, request) ->
-                                change(
-                                        context,
-                                        request.autoScalingGroupName(),
-                                        arns -> request.targetGroupARNs().forEach(arns::remove)))
+                        DetachLoadBalancerTargetGroupsRequest.class, TargetGroupAttachments::detach)
                 .on(GROUP);
         service.read(
                 DescribeLoadBalancerTargetGroupsRequest.class, TargetGroupAttachments::describe);
     }
 
     static void validate(RequestContext context, List<String> arns) {
+        Groups.LIMIT.unless(arns.size() <= MAX_TARGET_GROUPS, TOO_MANY);
         for (String arn : arns) {
             context.requireLevel(AutoScalingState.LEVEL, INVALID);
             var row = ElbState.GROUPS.find(context.state(), arn);
             INVALID.unless(
                     row != null && row.model().group().targetTypeAsString().equals("instance"),
-                    "The target group %s must exist, and have the target type 'instance'."
+                    "The target group %s of TargetGroupARNs must exist, and have the target type 'instance'."
                             .formatted(arn));
+        }
+    }
+
+    private static void detach(
+            RequestContext context, DetachLoadBalancerTargetGroupsRequest request) {
+        change(
+                context,
+                request.autoScalingGroupName(),
+                arns -> request.targetGroupARNs().forEach(arns::remove));
+        Set<String> machines =
+                GROUP.get(context, request).model().machines().stream()
+                        .map(Machine::id)
+                        .collect(Collectors.toSet());
+        List<String> keys =
+                request.targetGroupARNs().stream()
+                        .distinct()
+                        .flatMap(arn -> Targets.ofGroup(context.state(), arn))
+                        .filter(target -> target.owner() == null && machines.contains(target.id()))
+                        .map(TargetRow::key)
+                        .toList();
+        if (!keys.isEmpty()) {
+            context.part("targets").commit(new ElbCommands.DeregisterTargets(keys));
         }
     }
 
@@ -65,10 +90,7 @@ public final class TargetGroupAttachments {
                 group -> {
                     var arns = new TreeSet<>(group.spec().targetGroupARNs());
                     change.accept(arns);
-                    Groups.LIMIT.unless(
-                            arns.size() <= MAX_TARGET_GROUPS,
-                            "A group can have at most %d target groups."
-                                    .formatted(MAX_TARGET_GROUPS));
+                    Groups.LIMIT.unless(arns.size() <= MAX_TARGET_GROUPS, TOO_MANY);
                     return group.configured(group.spec().toBuilder().targetGroupARNs(arns).build());
                 });
     }

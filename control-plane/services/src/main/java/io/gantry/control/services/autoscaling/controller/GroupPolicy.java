@@ -91,11 +91,13 @@ public record GroupPolicy(ScalingPolicy policy) {
         if (high > 1) {
             return (int) Math.ceil(Math.max(1, desired) * high);
         }
+        // A group without machines reports no CPU, and would never grow again.
+        int minimum = settings.customizedMetricSpecification() == null ? 1 : 0;
         double low = Collections.max(values) / settings.targetValue();
         return values.size() >= SCALE_IN_MINUTES
                         && low < SCALE_IN_MARGIN
                         && !Boolean.TRUE.equals(settings.disableScaleIn())
-                ? (int) Math.ceil(desired * low)
+                ? Math.max(Math.min(desired, minimum), (int) Math.ceil(desired * low))
                 : desired;
     }
 

@@ -75,12 +75,14 @@ public final class InstanceController {
     private static Resource<?> launch(Resource<StoredInstance> row) {
         StoredInstance stored = row.model();
         try {
-            if (!UserData.configuresAgent(UserDataText.decode(stored.data().userData()))) {
+            String text = UserDataText.decode(stored.data().userData());
+            if (!UserData.configuresAgent(text)) {
                 return row.withModel(
                         stored.entering(
                                 InstanceStateName.RUNNING,
                                 "The instance has no machine, because its user data names no ECS cluster."));
             }
+            UserData.validate(text);
         } catch (IllegalArgumentException unreadable) {
             return row.withModel(
                     stored.entering(InstanceStateName.SHUTTING_DOWN, unreadable.getMessage()));

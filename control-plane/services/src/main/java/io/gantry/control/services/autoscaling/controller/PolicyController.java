@@ -21,6 +21,8 @@ import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
 
 /** Once a minute, records the metrics of groups and runs their scaling policies. */
 public final class PolicyController {
+    private static final Duration MAX_METRIC_AGE = Duration.ofSeconds(150);
+
     private record Proposal(GroupPolicy policy, int capacity) {}
 
     private PolicyController() {}
@@ -134,7 +136,12 @@ public final class PolicyController {
                         policy.queries(),
                         now.minus(Duration.ofMinutes(GroupPolicy.SCALE_IN_MINUTES)),
                         now)
-                .thenApply(results -> policy.tracking(desired, results.getFirst().values()))
+                .thenApply(
+                        results ->
+                                results.getFirst().timestamps().stream()
+                                                .anyMatch(now.minus(MAX_METRIC_AGE)::isBefore)
+                                        ? policy.tracking(desired, results.getFirst().values())
+                                        : desired)
                 // Without its metric, a policy keeps the others from scaling in.
                 .exceptionally(_ -> desired)
                 .thenApply(capacity -> List.of(new Proposal(policy, capacity)));

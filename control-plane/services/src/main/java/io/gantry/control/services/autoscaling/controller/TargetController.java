@@ -15,7 +15,6 @@ import io.gantry.control.services.elb.core.Targets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TargetController implements RegionLoop.Step {
     private final PublishedPorts ports;
-
-    /** The keys of the targets that the last step registered or had yet to deregister. */
-    private Set<String> registered = Set.of();
 
     private TargetController(PublishedPorts ports) {
         this.ports = ports;
@@ -50,7 +46,7 @@ public final class TargetController implements RegionLoop.Step {
         State state = scope.state();
         var commands = new ArrayList<Command>();
         var desired = new TreeSet<String>();
-        var stale = new TreeSet<>(registered);
+        var stale = new TreeSet<String>();
         for (StoredGroup group : AutoScalingState.groups(state).toList()) {
             for (String arn : group.spec().targetGroupARNs()) {
                 var row = ElbState.GROUPS.find(state, arn);
@@ -65,7 +61,7 @@ public final class TargetController implements RegionLoop.Step {
                     stale.add(key);
                     if (address != null
                             && desired.add(key)
-                            && state.get(Targets.TABLE, key) == null) {
+                            && isAbsent(state.get(Targets.TABLE, key))) {
                         commands.add(
                                 new ElbCommands.RegisterTargets(
                                         arn,
@@ -80,8 +76,7 @@ public final class TargetController implements RegionLoop.Step {
         if (!stale.isEmpty()) {
             commands.add(new ElbCommands.DeregisterTargets(List.copyOf(stale)));
         }
-        desired.addAll(stale);
-        registered = desired;
+
         return CompletableFuture.allOf(
                 commands.stream()
                         .map(scope.commands()::submit)
@@ -93,5 +88,10 @@ public final class TargetController implements RegionLoop.Step {
         return target != null
                 && target.owner() == null
                 && target.health() != TargetRow.Health.DRAINING;
+    }
+
+    private static boolean isAbsent(@Nullable TargetRow target) {
+        return target == null
+                || (target.owner() == null && target.health() == TargetRow.Health.DRAINING);
     }
 }

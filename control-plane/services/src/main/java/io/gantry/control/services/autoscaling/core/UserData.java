@@ -39,10 +39,7 @@ public record UserData(String cluster, Map<String, String> attributes) {
     public static UserData parse(String text) {
         String script = withoutComments(text);
         String cluster = cluster(script);
-        if (cluster == null && INDIRECT.matcher(script).find()) {
-            throw new IllegalArgumentException(
-                    "The user data does not set ECS_CLUSTER, and Gantry does not run the cfn-init or download that may. Add the line: echo ECS_CLUSTER=NAME >>/etc/ecs/ecs.config");
-        }
+
         cluster = cluster == null ? "default" : cluster.replaceFirst("^arn:[^/]*:cluster/", "");
         if (!cluster.matches("[A-Za-z0-9_-]{1,255}")) {
             throw new IllegalArgumentException(
@@ -56,6 +53,18 @@ public record UserData(String cluster, Map<String, String> attributes) {
             throw invalidAttributes();
         }
         return new UserData(cluster, attributes(members));
+    }
+
+    /**
+     * Rejects user data that may name its cluster where Gantry cannot read it. Stored groups with
+     * such data still launch.
+     */
+    public static void validate(String text) {
+        String script = withoutComments(text);
+        if (cluster(script) == null && INDIRECT.matcher(script).find()) {
+            throw new IllegalArgumentException(
+                    "The user data does not set ECS_CLUSTER, and Gantry does not run the cfn-init or download that may. Add the line: echo ECS_CLUSTER=NAME >>/etc/ecs/ecs.config");
+        }
     }
 
     /** Whether the machine is meant to be a container instance. */

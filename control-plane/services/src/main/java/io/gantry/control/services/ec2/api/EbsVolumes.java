@@ -27,6 +27,7 @@ import software.amazon.awssdk.services.ec2.model.DeleteVolumeRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeVolumesModificationsRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeVolumesModificationsResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeVolumesRequest;
+import software.amazon.awssdk.services.ec2.model.DescribeVolumesResponse;
 import software.amazon.awssdk.services.ec2.model.ModifyVolumeRequest;
 import software.amazon.awssdk.services.ec2.model.ModifyVolumeResponse;
 import software.amazon.awssdk.services.ec2.model.Volume;
@@ -100,7 +101,7 @@ final class EbsVolumes {
                         EbsVolumes::modifyVolumeResponse)
                 .on(VOLUME)
                 .withoutEffect("VolumeType", "Iops", "Throughput");
-        ec2.lists(DescribeVolumesRequest.class, "VolumeIds", LISTING, "Volumes");
+        ec2.reads(DescribeVolumesRequest.class, "VolumeIds", EbsVolumes::describe);
         ec2.reads(
                 DescribeVolumesModificationsRequest.class,
                 "VolumeIds",
@@ -267,5 +268,17 @@ final class EbsVolumes {
 
     private static SdkPojo created(Scope scope, String id) {
         return ModelCopy.into(CreateVolumeResponse.builder(), LISTING.one(scope, id)).build();
+    }
+
+    private static SdkPojo describe(Scope scope, DescribeVolumesRequest request) {
+        List<Volume> disks = InstanceDisks.volumes(scope, request.volumeIds());
+        if (!disks.isEmpty() && disks.size() == request.volumeIds().size()) {
+            return DescribeVolumesResponse.builder().volumes(disks).build();
+        }
+        var page = LISTING.page(scope, request, request.volumeIds());
+        return DescribeVolumesResponse.builder()
+                .volumes(page.rows())
+                .nextToken(page.nextToken())
+                .build();
     }
 }

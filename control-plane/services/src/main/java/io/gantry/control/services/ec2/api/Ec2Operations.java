@@ -67,7 +67,7 @@ public final class Ec2Operations {
         FlowLogs.serve(ec2);
         Ipv6Ranges.serve(ec2);
         Peerings.serve(ec2);
-        InstanceLaunches.serve(ec2);
+        InstanceLaunches.serve(ec2, source);
         InstanceAttributes.serve(ec2);
         Tags.serve(ec2);
         Ec2Resources.all()

@@ -23,7 +23,7 @@ final class Images {
                     "amzn2-ami-hvm-2.0.20230101.0-x86_64-gp2",
                     "ubuntu/images/hvm-ssd/ubuntu-jammy-22.04-amd64-server-20230101");
     private static final String AMAZON = "137112412989";
-    private static final String ROOT_DEVICE = "/dev/xvda";
+    static final String ROOT_DEVICE = "/dev/xvda";
 
     private Images() {}
 

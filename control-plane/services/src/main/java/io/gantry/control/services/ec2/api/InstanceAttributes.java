@@ -13,7 +13,9 @@ import software.amazon.awssdk.services.ec2.model.DescribeInstanceAttributeReques
 import software.amazon.awssdk.services.ec2.model.DescribeInstanceAttributeResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeInstanceCreditSpecificationsRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeInstanceCreditSpecificationsResponse;
+import software.amazon.awssdk.services.ec2.model.GroupIdentifier;
 import software.amazon.awssdk.services.ec2.model.InstanceCreditSpecification;
+import software.amazon.awssdk.services.ec2.model.InstanceStateName;
 import software.amazon.awssdk.services.ec2.model.ModifyInstanceAttributeRequest;
 import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 
@@ -29,9 +31,10 @@ final class InstanceAttributes {
                 .on(INSTANCE);
         ec2.writes(
                         ModifyInstanceAttributeRequest.class,
-                        "InstanceId! DisableApiTermination",
+                        "InstanceId! DisableApiTermination Groups",
                         InstanceAttributes::modify)
                 .on(INSTANCE)
+                .alsoNeeds(Ec2Resources.onIds("Groups"))
                 .withoutEffect("DisableApiStop", "SourceDestCheck");
         ec2.reads(
                 DescribeInstanceCreditSpecificationsRequest.class,
@@ -70,17 +73,25 @@ final class InstanceAttributes {
     private static void modify(Edit edit, ModifyInstanceAttributeRequest request) {
         StoredInstance stored = edit.model(INSTANCES, request.instanceId());
         boolean checked = Vpcs.flag(request.sourceDestCheck(), stored.instance().sourceDestCheck());
+        var groups =
+                request.groups().isEmpty()
+                        ? stored.instance().securityGroups()
+                        : InstanceLaunches.groups(
+                                edit.scope(), stored.instance().vpcId(), request.groups());
         var instance =
                 stored.instance().toBuilder()
+                        .securityGroups(groups)
                         .sourceDestCheck(checked)
                         .networkInterfaces(
                                 stored.instance()
                                         .networkInterfaces()
                                         .getFirst()
-                                        .copy(each -> each.sourceDestCheck(checked)))
+                                        .copy(each -> each.sourceDestCheck(checked).groups(groups)))
                         .build();
         var data =
                 stored.data().toBuilder()
+                        .networkInterfaces(List.of())
+                        .securityGroupIds(groups.stream().map(GroupIdentifier::groupId).toList())
                         .disableApiStop(
                                 Vpcs.flag(
                                         request.disableApiStop(),
@@ -90,7 +101,13 @@ final class InstanceAttributes {
                                         request.disableApiTermination(),
                                         Boolean.TRUE.equals(stored.data().disableApiTermination())))
                         .build();
-        edit.update(INSTANCES, request.instanceId(), _ -> new StoredInstance(instance, data));
+        var row = edit.scope().get(INSTANCES, request.instanceId());
+        edit.put(
+                row.withModel(new StoredInstance(instance, data))
+                        .withReferences(
+                                stored.state() == InstanceStateName.TERMINATED
+                                        ? List.of()
+                                        : InstanceLaunches.references(instance)));
     }
 
     private static SdkPojo credits(

@@ -1,8 +1,8 @@
 package io.gantry.control.services.ec2.api;
 
 import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
+import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
 import static io.gantry.control.services.ec2.api.Ec2Resources.INSTANCE;
-import static io.gantry.control.services.ec2.api.Ec2Resources.onIds;
 import static io.gantry.control.services.ec2.core.Ec2State.GROUPS;
 import static io.gantry.control.services.ec2.core.Ec2State.INSTANCES;
 import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
@@ -10,12 +10,15 @@ import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
 import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.InstanceTypes;
 import io.gantry.control.services.ec2.core.LaunchTemplateRows;
 import io.gantry.control.services.ec2.core.StoredInstance;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ec2.model.GroupIdentifier;
 import software.amazon.awssdk.services.ec2.model.IamInstanceProfile;
@@ -24,6 +27,8 @@ import software.amazon.awssdk.services.ec2.model.InstanceNetworkInterface;
 import software.amazon.awssdk.services.ec2.model.InstanceNetworkInterfaceAssociation;
 import software.amazon.awssdk.services.ec2.model.InstanceStateChange;
 import software.amazon.awssdk.services.ec2.model.InstanceStateName;
+import software.amazon.awssdk.services.ec2.model.LaunchTemplatePlacement;
+import software.amazon.awssdk.services.ec2.model.LaunchTemplateVersion;
 import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 import software.amazon.awssdk.services.ec2.model.RunInstancesRequest;
 import software.amazon.awssdk.services.ec2.model.RunInstancesResponse;
@@ -37,7 +42,7 @@ final class InstanceLaunches {
 
     private InstanceLaunches() {}
 
-    static void serve(Ec2Operations ec2) {
+    static void serve(Ec2Operations ec2, InstanceSource hosts) {
         ec2.writes(
                         RunInstancesRequest.class,
                         "MinCount! MaxCount! ImageId InstanceType UserData LaunchTemplate SubnetId SecurityGroupIds SecurityGroups NetworkInterfaces Placement InstanceMarketOptions DisableApiTermination",
@@ -61,23 +66,7 @@ final class InstanceLaunches {
                 .tagsIn("TagSpecifications.Tags")
                 .idempotentBy("ClientToken")
                 .sensitive("UserData")
-                .alsoNeeds(
-                        onIds(
-                                "SubnetId",
-                                "SecurityGroupIds",
-                                "NetworkInterfaces.SubnetId",
-                                "NetworkInterfaces.Groups"))
-                .alsoNeeds(
-                        (scope, request) ->
-                                request.launchTemplate() == null
-                                        ? List.of()
-                                        : Ec2Resources.templateIds(scope, request.launchTemplate())
-                                                .stream()
-                                                .map(
-                                                        id ->
-                                                                Ec2Resources.TEMPLATE.permission(
-                                                                        scope, id))
-                                                .toList())
+                .alsoNeeds(LaunchPermissions::of)
                 .withoutEffectBecause(
                         "Gantry reads the ECS agent's settings from it, and runs none of it",
                         "UserData")
@@ -100,7 +89,7 @@ final class InstanceLaunches {
         ec2.writes(
                         TerminateInstancesRequest.class,
                         "InstanceIds! Force SkipOsShutdown",
-                        InstanceLaunches::terminate,
+                        (edit, request) -> terminate(edit, request, hosts),
                         (scope, ids) ->
                                 TerminateInstancesResponse.builder()
                                         .terminatingInstances(
@@ -131,9 +120,10 @@ final class InstanceLaunches {
                 request.minCount() >= 1
                         && request.minCount() <= Math.min(request.maxCount(), MAX_COUNT),
                 "MinCount must be from 1 to MaxCount, and at most " + MAX_COUNT + '.');
+        LaunchTemplateVersion template = INVALID.parsing("", () -> template(scope.view(), request));
         ResponseLaunchTemplateData data =
                 ModelCopy.into(
-                                template(scope, request),
+                                template.launchTemplateData().toBuilder(),
                                 request.toBuilder().tagSpecifications(List.of()).build())
                         .build();
         if (data.imageId() == null) {
@@ -148,17 +138,21 @@ final class InstanceLaunches {
                                         Objects.requireNonNullElse(
                                                 data.instanceTypeAsString(), "m1.small")));
         Resource<Subnet> subnet = subnet(scope, request, data);
-        List<GroupIdentifier> groups = groups(scope, subnet.model().vpcId(), data);
+        List<GroupIdentifier> groups =
+                groups(
+                        scope,
+                        subnet.model().vpcId(),
+                        RequestMembers.texts(
+                                data,
+                                "SecurityGroupIds",
+                                "SecurityGroups",
+                                "NetworkInterfaces.Groups"));
         ResponseLaunchTemplateData resolved =
                 data.toBuilder()
                         .instanceType(type.name())
                         .securityGroupIds(groups.stream().map(GroupIdentifier::groupId).toList())
                         .build();
-        List<String> references =
-                Stream.concat(
-                                Stream.of(SUBNETS.reference(subnet.id())),
-                                resolved.securityGroupIds().stream().map(GROUPS::reference))
-                        .toList();
+
         var own =
                 request.toBuilder()
                         .tagSpecifications(
@@ -182,27 +176,34 @@ final class InstanceLaunches {
                                     id,
                                     new StoredInstance(instance, resolved)
                                             .entering(InstanceStateName.PENDING, null))
-                            .withTags(Tags.specified(own, id))
-                            .withReferences(references));
+                            .withTags(tags(template))
+                            .plusTags(Tags.specified(own, id))
+                            .withReferences(references(instance)));
         }
     }
 
-    private static ResponseLaunchTemplateData.Builder template(
-            Scope scope, RunInstancesRequest request) {
+    /** The version that a request names, or an empty one. */
+    static LaunchTemplateVersion template(View view, RunInstancesRequest request) {
         var named = request.launchTemplate();
         return named == null
-                ? ResponseLaunchTemplateData.builder()
-                : INVALID
-                        .parsing(
-                                "",
-                                () ->
-                                        LaunchTemplateRows.version(
-                                                scope.view(),
-                                                named.launchTemplateId(),
-                                                named.launchTemplateName(),
-                                                named.version()))
-                        .launchTemplateData()
-                        .toBuilder();
+                ? LaunchTemplateVersion.builder().launchTemplateData(_ -> {}).build()
+                : LaunchTemplateRows.version(
+                        view,
+                        named.launchTemplateId(),
+                        named.launchTemplateName(),
+                        named.version());
+    }
+
+    private static Map<String, String> tags(LaunchTemplateVersion template) {
+        var tags = new TreeMap<String, String>();
+        template.launchTemplateData().tagSpecifications().stream()
+                .filter(each -> "instance".equals(each.resourceTypeAsString()))
+                .forEach(each -> tags.putAll(RequestMembers.tags(each)));
+        if (template.launchTemplateId() != null) {
+            tags.put("aws:ec2launchtemplate:id", template.launchTemplateId());
+            tags.put("aws:ec2launchtemplate:version", template.versionNumber().toString());
+        }
+        return tags;
     }
 
     private static Resource<Subnet> subnet(
@@ -223,11 +224,15 @@ final class InstanceLaunches {
                         .orElseThrow(() -> Ec2Errors.missing("SubnetId"));
     }
 
-    private static List<GroupIdentifier> groups(
-            Scope scope, String vpcId, ResponseLaunchTemplateData data) {
-        List<String> named =
-                RequestMembers.texts(
-                        data, "SecurityGroupIds", "SecurityGroups", "NetworkInterfaces.Groups");
+    static List<String> references(Instance instance) {
+        return Stream.concat(
+                        Stream.of(SUBNETS.reference(instance.subnetId())),
+                        instance.securityGroups().stream()
+                                .map(each -> GROUPS.reference(each.groupId())))
+                .toList();
+    }
+
+    static List<GroupIdentifier> groups(Scope scope, String vpcId, List<String> named) {
         return (named.isEmpty() ? Stream.of("default") : named.stream())
                 .map(
                         name ->
@@ -303,14 +308,27 @@ final class InstanceLaunches {
                                         RequestMembers.isEmpty(data.monitoring())
                                                 ? "disabled"
                                                 : "enabled"))
+                .rootDeviceName(Images.ROOT_DEVICE)
+                .blockDeviceMappings(InstanceDisks.mappings(id, data))
                 .placement(
                         place ->
-                                place.availabilityZone(subnet.model().availabilityZone())
-                                        .tenancy("default"));
+                                ModelCopy.into(
+                                                place.tenancy("default"),
+                                                Objects.requireNonNullElse(
+                                                        data.placement(),
+                                                        LaunchTemplatePlacement.builder().build()))
+                                        .availabilityZone(subnet.model().availabilityZone()));
     }
 
-    private static void terminate(Edit edit, TerminateInstancesRequest request) {
+    private static void terminate(
+            Edit edit, TerminateInstancesRequest request, InstanceSource hosts) {
         for (String id : request.instanceIds()) {
+            UNSUPPORTED.unless(
+                    INSTANCES.find(edit.scope().view(), id) != null
+                            || hosts.instances(edit.scope().view())
+                                    .noneMatch(each -> each.instanceId().equals(id)),
+                    "RunInstances has not launched %s. For the instance of a group, use TerminateInstanceInAutoScalingGroup."
+                            .formatted(id));
             StoredInstance stored = edit.model(INSTANCES, edit.result(id));
             Ec2Errors.require(
                     !Boolean.TRUE.equals(stored.data().disableApiTermination()),

@@ -11,6 +11,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.VpcConfig;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ec2.model.AssociateSubnetCidrBlockRequest;
 import software.amazon.awssdk.services.ec2.model.AssociateSubnetCidrBlockResponse;
@@ -32,6 +33,7 @@ import software.amazon.awssdk.services.ec2.model.VpcIpv6CidrBlockAssociation;
 final class Ipv6Ranges {
     static final String REASON = "tasks get no IPv6 address";
 
+    private static final int MAX_RANGES = 5;
     private static final Listing<EgressOnlyInternetGateway, EgressOnlyInternetGateway> GATEWAYS =
             new Listing<>(
                     EGRESS_GATEWAYS,
@@ -123,12 +125,22 @@ final class Ipv6Ranges {
     static VpcConfig withRange(Scope scope, String vpcId, VpcConfig vpc) {
         scope.requireUpgraded();
         Ec2Errors.require(
-                vpc.ipv6Cidrs().isEmpty(), "CidrLimitExceeded", "A VPC can have one IPv6 range.");
+                vpc.ipv6Cidrs().size() < MAX_RANGES,
+                "CidrLimitExceeded",
+                "A VPC can have %d IPv6 ranges.".formatted(MAX_RANGES));
         int bits = vpcId.hashCode();
-        return vpc.withIpv6Cidrs(
-                List.of(
-                        "2001:db8:%x:%x00::/56"
-                                .formatted((bits >>> 16) | 0x1000, (bits & 0xff) | 0x10)));
+        String added =
+                IntStream.range(0, MAX_RANGES)
+                        .mapToObj(
+                                n ->
+                                        "2001:db8:%x:%x00::/56"
+                                                .formatted(
+                                                        (bits >>> 16) | 0x1000,
+                                                        (bits & 0xf0) | 0x10 | n))
+                        .filter(cidr -> !vpc.ipv6Cidrs().contains(cidr))
+                        .findFirst()
+                        .orElseThrow();
+        return vpc.withIpv6Cidrs(Edit.plus(vpc.ipv6Cidrs(), added));
     }
 
     static Subnet withRange(Scope scope, String subnetId, Subnet subnet, String cidr) {

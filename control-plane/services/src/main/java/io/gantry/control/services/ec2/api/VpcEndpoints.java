@@ -21,6 +21,7 @@ import software.amazon.awssdk.services.ec2.model.CreateVpcEndpointRequest;
 import software.amazon.awssdk.services.ec2.model.CreateVpcEndpointResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteVpcEndpointsRequest;
 import software.amazon.awssdk.services.ec2.model.DeleteVpcEndpointsResponse;
+import software.amazon.awssdk.services.ec2.model.DescribeVpcEndpointServicesRequest;
 import software.amazon.awssdk.services.ec2.model.DescribeVpcEndpointsRequest;
 import software.amazon.awssdk.services.ec2.model.DnsOptionsSpecification;
 import software.amazon.awssdk.services.ec2.model.IpAddressType;
@@ -105,6 +106,10 @@ final class VpcEndpoints {
                                                         .toList())
                                         .build())
                 .on(ENDPOINT);
+        ec2.reads(
+                DescribeVpcEndpointServicesRequest.class,
+                "ServiceNames",
+                EndpointServices::describe);
         ec2.lists(DescribeVpcEndpointsRequest.class, "VpcEndpointIds", LISTING, "VpcEndpoints");
     }
 

@@ -259,7 +259,7 @@ final class Vpcs {
                     Ipv6Ranges.withRange(
                             edit.scope(), request.vpcId(), edit.model(VPCS, request.vpcId()));
             edit.update(VPCS, edit.result(request.vpcId()), _ -> dualStack);
-            edit.result(dualStack.ipv6Cidrs().getFirst());
+            edit.result(dualStack.ipv6Cidrs().getLast());
             return;
         }
         if (request.cidrBlock() == null) {
@@ -286,7 +286,10 @@ final class Vpcs {
         for (Resource<VpcConfig> row : edit.scope().all(VPCS).toList()) {
             for (String cidr : row.model().ipv6Cidrs()) {
                 if (associationId(row.id(), cidr).equals(request.associationId())) {
-                    edit.update(VPCS, edit.result(row.id()), vpc -> vpc.withIpv6Cidrs(List.of()));
+                    edit.update(
+                            VPCS,
+                            edit.result(row.id()),
+                            vpc -> vpc.withIpv6Cidrs(Edit.minus(vpc.ipv6Cidrs(), cidr::equals)));
                     edit.result(cidr);
                     return;
                 }

@@ -86,7 +86,12 @@ final class UserDataTest {
                 "A=old\nA=$(hostname)\nECS_CLUSTER=$A"
             })
     void saysWhenItCannotReadTheCluster(String text) {
-        assertThatThrownBy(() -> UserData.parse(text)).hasMessageContaining("ECS_CLUSTER");
+        assertThatThrownBy(
+                        () -> {
+                            UserData.validate(text);
+                            UserData.parse(text);
+                        })
+                .hasMessageContaining("ECS_CLUSTER");
     }
 
     @ParameterizedTest

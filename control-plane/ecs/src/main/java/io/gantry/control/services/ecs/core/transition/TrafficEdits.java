@@ -174,11 +174,32 @@ final class TrafficEdits {
             if (advanced != null) {
                 String green = groups.get(i);
                 String blue = other(balancer, green);
-                weigh(advanced.productionListenerRule(), green, blue, production, errors);
-                weigh(advanced.testListenerRule(), green, blue, test, errors);
+                // A first revision leaves the rules as their stack wrote them, where they serve it.
+                boolean first = edit.tx.level() >= 3 && (staging == null || staging.blue() == 0);
+                if (!first || !forwardsOnlyTo(advanced.productionListenerRule(), green)) {
+                    weigh(advanced.productionListenerRule(), green, blue, production, errors);
+                }
+                if (!first
+                        || !(forwardsOnlyTo(advanced.testListenerRule(), green)
+                                || (!hasHooks(service)
+                                        && forwardsOnlyTo(advanced.testListenerRule(), blue)))) {
+                    weigh(advanced.testListenerRule(), green, blue, test, errors);
+                }
             }
         }
         return errors.isEmpty() ? null : errors.getFirst();
+    }
+
+    private boolean forwardsOnlyTo(@Nullable String rule, String group) {
+        Map<String, Integer> weights =
+                rule == null || rule.isEmpty() ? null : ForwardActions.weights(edit.tx, rule);
+        return weights != null && weights.size() == 1 && weights.getOrDefault(group, 0) > 0;
+    }
+
+    /** A hook may call the test rule. */
+    private boolean hasHooks(ServiceKey service) {
+        var configuration = edit.service(service).spec().deploymentConfiguration();
+        return configuration != null && !configuration.lifecycleHooks().isEmpty();
     }
 
     /** Weights are percents, or tenths of a percent where the share has a fraction. */

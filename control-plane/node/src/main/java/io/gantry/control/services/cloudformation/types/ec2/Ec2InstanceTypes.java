@@ -47,7 +47,7 @@ final class Ec2InstanceTypes {
                         "SourceDestCheck",
                         "Tenancy")
                 .normalize(Ec2InstanceTypes::normalize)
-                .replacedBy("InstanceType", "SecurityGroupIds", "UserData")
+                .replacedBy("InstanceType", "UserData")
                 .attributes(
                         "AvailabilityZone",
                         "InstanceId",
@@ -69,6 +69,16 @@ final class Ec2InstanceTypes {
                                                 "Instances.InstanceId")))
                 .configure(
                         context -> {
+                            if (context.isUpdate() && context.changed("SecurityGroupIds")) {
+                                context.call(
+                                        ModifyInstanceAttributeRequest.builder()
+                                                .instanceId(context.id())
+                                                .groups(
+                                                        context.properties().has("SecurityGroupIds")
+                                                                ? context.properties()
+                                                                        .texts("SecurityGroupIds")
+                                                                : List.of("default")));
+                            }
                             if (context.isUpdate() && context.changed("DisableApiTermination")) {
                                 context.call(
                                         ModifyInstanceAttributeRequest.builder()

@@ -24,6 +24,7 @@ final class IamUserTypes {
                                                             CreateAccessKeyRequest.builder()),
                                                     CreateAccessKeyResponse.class)
                                             .accessKey();
+                            context.attributes().putNull(ResourceContext.NO_ECHO);
                             context.setAttribute("SecretAccessKey", key.secretAccessKey());
                             return context.identifiedBy("Id", key.accessKeyId());
                         })

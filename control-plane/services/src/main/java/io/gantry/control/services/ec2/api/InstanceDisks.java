@@ -1,0 +1,66 @@
+package io.gantry.control.services.ec2.api;
+
+import io.gantry.control.aws.ModelCopy;
+import io.gantry.control.services.ec2.core.Ec2Ids;
+import io.gantry.control.services.ec2.core.Ec2State;
+import java.util.List;
+import java.util.stream.Stream;
+import software.amazon.awssdk.services.ec2.model.InstanceBlockDeviceMapping;
+import software.amazon.awssdk.services.ec2.model.LaunchTemplateBlockDeviceMapping;
+import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
+import software.amazon.awssdk.services.ec2.model.Volume;
+
+/**
+ * Echoes the block devices of single instances, which clients read back by id. A machine has the
+ * disks that its provider gives it.
+ */
+final class InstanceDisks {
+    private InstanceDisks() {}
+
+    static List<InstanceBlockDeviceMapping> mappings(
+            String instanceId, ResponseLaunchTemplateData data) {
+        return disks(data)
+                .map(
+                        disk ->
+                                InstanceBlockDeviceMapping.builder()
+                                        .deviceName(disk.deviceName())
+                                        .ebs(
+                                                ebs ->
+                                                        ebs.volumeId(volumeId(instanceId, disk))
+                                                                .status("attached")
+                                                                .deleteOnTermination(
+                                                                        !Boolean.FALSE.equals(
+                                                                                disk.ebs()
+                                                                                        .deleteOnTermination())))
+                                        .build())
+                .toList();
+    }
+
+    static List<Volume> volumes(Scope scope, List<String> ids) {
+        return scope.all(Ec2State.INSTANCES)
+                .flatMap(
+                        row ->
+                                disks(row.model().data())
+                                        .filter(disk -> ids.contains(volumeId(row.id(), disk)))
+                                        .map(
+                                                disk ->
+                                                        ModelCopy.into(
+                                                                        Volume.builder()
+                                                                                .volumeType("gp3")
+                                                                                .encrypted(false),
+                                                                        disk.ebs())
+                                                                .volumeId(volumeId(row.id(), disk))
+                                                                .size(disk.ebs().volumeSize())
+                                                                .state("in-use")
+                                                                .build()))
+                .toList();
+    }
+
+    private static Stream<LaunchTemplateBlockDeviceMapping> disks(ResponseLaunchTemplateData data) {
+        return data.blockDeviceMappings().stream().filter(each -> each.ebs() != null);
+    }
+
+    private static String volumeId(String instanceId, LaunchTemplateBlockDeviceMapping disk) {
+        return Ec2Ids.derive("vol", instanceId + disk.deviceName());
+    }
+}
