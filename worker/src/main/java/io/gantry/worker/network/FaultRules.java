@@ -92,11 +92,20 @@ final class FaultRules {
                 effect.delays()
                         ? "netem limit 10000 delay %dms %dms"
                                 .formatted(effect.delay().toMillis(), effect.jitter().toMillis())
-                        : "pfifo limit 100";
+                        : tokenBucket(effect.bitsPerSecond());
         return List.of(
                 "class replace dev eth0 parent 1: classid %s htb rate %s quantum 60000"
                         .formatted(id, rate),
                 "qdisc replace dev eth0 parent " + id + ' ' + leaf);
+    }
+
+    /**
+     * Splits offloaded packets of up to 64 KiB and keeps the queue short, as either would stall a
+     * slow path for seconds. The smallest burst holds a jumbo frame.
+     */
+    private static String tokenBucket(long bitsPerSecond) {
+        long burst = Math.clamp(bitsPerSecond / 8 / 100, 9_300, 4 << 20);
+        return "tbf rate %dbit burst %d latency 200ms".formatted(bitsPerSecond, burst);
     }
 
     static String classId(int id) {

@@ -61,7 +61,9 @@ public final class NamespaceFaults {
             deleteClass(fault.id());
             if (String.valueOf(failure.getMessage()).contains("qdisc kind is unknown")) {
                 throw new IOException(
-                        "the worker's kernel cannot delay packets: it lacks the module sch_netem",
+                        fault.effect().delays()
+                                ? "the worker's kernel cannot delay packets: it lacks the module sch_netem"
+                                : "the worker's kernel cannot limit bandwidth: it lacks the module sch_tbf",
                         failure);
             }
             throw failure;

@@ -278,4 +278,14 @@ class ExpressServicesTest {
         assertThatThrownBy(() -> create(r -> r.serviceName("x").taskDefinitionArn(definition)))
                 .isInstanceOf(InvalidParameterException.class);
     }
+
+    @Test
+    void onlyTheDefaultClusterIsCreatedOnDemand() {
+        assertThatThrownBy(() -> create(r -> r.cluster("other")))
+                .hasMessageContaining("Cluster not found");
+        assertThat(create(r -> r.cluster(null)).cluster())
+                .isEqualTo(Office.ARN + "cluster/default");
+        assertThat(ecs.describeClusters().clusters().getFirst().capacityProviders())
+                .containsExactly("FARGATE", "FARGATE_SPOT");
+    }
 }

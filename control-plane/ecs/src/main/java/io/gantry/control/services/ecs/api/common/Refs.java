@@ -22,7 +22,7 @@ public final class Refs {
     /** What clusters, services, families and containers may be called. */
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,255}");
 
-    private static final String DEFAULT_CLUSTER = "default";
+    public static final String DEFAULT_CLUSTER = "default";
     private static final Pattern TASK_SET = Pattern.compile("[0-9]{1,19}");
     private static final Pattern REVISION = Pattern.compile("[0-9]{1,9}");
 

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.api.service;
 
 import io.gantry.control.kernel.state.Token;
+import io.gantry.control.services.ecs.api.cluster.Clusters;
 import io.gantry.control.services.ecs.api.common.ApiContext;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.Draft;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.CreateClusterRequest;
 import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceRequest;
 import software.amazon.awssdk.services.ecs.model.CreateExpressGatewayServiceResponse;
 import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
@@ -64,7 +66,21 @@ public final class ExpressServices {
         return new ExpressServices(copy, EcsRequest.writing(copy, quorum.call()));
     }
 
+    private void createDefaultCluster(@Nullable String given) {
+        ClusterState state = quorum.fresh();
+        String name = new Refs(EcsArns.of(state)).clusterName(given);
+        var existing = state.clusters().get(name);
+        if (name.equals(Refs.DEFAULT_CLUSTER) && (existing == null || !existing.active())) {
+            new Clusters(quorum.part("cluster"))
+                    .create(
+                            CreateClusterRequest.builder()
+                                    .capacityProviders("FARGATE", "FARGATE_SPOT")
+                                    .build());
+        }
+    }
+
     private CreateExpressGatewayServiceResponse make(CreateExpressGatewayServiceRequest request) {
+        createDefaultCluster(request.cluster());
         ClusterState state = quorum.fresh();
         String cluster = new Refs(EcsArns.of(state)).cluster(state, request.cluster()).name();
         String name = request.serviceName() == null ? name() : request.serviceName();

@@ -72,6 +72,7 @@ public final class AutoScalingTypes {
                                 RollingUpdate.POLICY,
                                 GroupAutomationTypes.METRICS)
                         .unsupported("InstanceId", "AvailabilityZoneIds")
+                        .withoutEffect("NotificationConfiguration", "NotificationConfigurations")
                         .normalize(AutoScalingTypes::normalize)
                         .create(
                                 context -> {
