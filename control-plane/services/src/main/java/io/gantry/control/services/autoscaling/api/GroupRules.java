@@ -14,6 +14,7 @@ import io.gantry.control.services.autoscaling.core.StoredGroup;
 import io.gantry.control.services.autoscaling.core.UserData;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -94,7 +95,7 @@ final class GroupRules {
                             : Math.clamp(
                                     before.desiredCapacity(), group.minSize(), group.maxSize());
             validateDesired(group, desired);
-            if (sources == 1) {
+            if (sources == 1 && !launchSources(group).equals(launchSources(before))) {
                 MachineSpecs.choices(state, StoredGroup.created(group)).stream()
                         .map(
                                 spec ->
@@ -196,5 +197,12 @@ final class GroupRules {
                                         resolved(state, template.launchTemplateSpecification()))
                                 .build())
                 .build();
+    }
+
+    private static List<@Nullable Object> launchSources(AutoScalingGroup group) {
+        return Arrays.asList(
+                group.launchConfigurationName(),
+                group.launchTemplate(),
+                group.mixedInstancesPolicy());
     }
 }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.autoscaling.model.AttachLoadBalancerTargetGroupsRequest;
 import software.amazon.awssdk.services.autoscaling.model.DescribeLoadBalancerTargetGroupsRequest;
@@ -63,6 +64,7 @@ public final class TargetGroupAttachments {
 
     private static void detach(
             RequestContext context, DetachLoadBalancerTargetGroupsRequest request) {
+        List<String> attached = GROUP.get(context, request).model().spec().targetGroupARNs();
         change(
                 context,
                 request.autoScalingGroupName(),
@@ -72,9 +74,21 @@ public final class TargetGroupAttachments {
                         .map(Machine::id)
                         .collect(Collectors.toSet());
         List<String> keys =
-                request.targetGroupARNs().stream()
-                        .distinct()
-                        .flatMap(arn -> Targets.ofGroup(context.state(), arn))
+                attached.stream()
+                        .filter(request.targetGroupARNs()::contains)
+                        .flatMap(
+                                arn ->
+                                        Stream.ofNullable(
+                                                ElbState.GROUPS.find(context.state(), arn)))
+                        .flatMap(
+                                row ->
+                                        Targets.ofGroup(context.state(), row.id())
+                                                .filter(
+                                                        target ->
+                                                                target.port()
+                                                                        == row.model()
+                                                                                .group()
+                                                                                .port()))
                         .filter(target -> target.owner() == null && machines.contains(target.id()))
                         .map(TargetRow::key)
                         .toList();

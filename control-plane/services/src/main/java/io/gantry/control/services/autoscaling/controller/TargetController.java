@@ -15,6 +15,7 @@ import io.gantry.control.services.elb.core.Targets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TargetController implements RegionLoop.Step {
     private final PublishedPorts ports;
+
+    /** The keys of the targets that the last step registered or had yet to deregister. */
+    private Set<String> registered = Set.of();
 
     private TargetController(PublishedPorts ports) {
         this.ports = ports;
@@ -46,7 +50,7 @@ public final class TargetController implements RegionLoop.Step {
         State state = scope.state();
         var commands = new ArrayList<Command>();
         var desired = new TreeSet<String>();
-        var stale = new TreeSet<String>();
+        var stale = new TreeSet<>(registered);
         for (StoredGroup group : AutoScalingState.groups(state).toList()) {
             for (String arn : group.spec().targetGroupARNs()) {
                 var row = ElbState.GROUPS.find(state, arn);
@@ -77,6 +81,8 @@ public final class TargetController implements RegionLoop.Step {
             commands.add(new ElbCommands.DeregisterTargets(List.copyOf(stale)));
         }
 
+        desired.addAll(stale);
+        registered = desired;
         return CompletableFuture.allOf(
                 commands.stream()
                         .map(scope.commands()::submit)

@@ -16,8 +16,10 @@ import io.gantry.control.services.ec2.core.Zones;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -271,11 +273,26 @@ final class EbsVolumes {
     }
 
     private static SdkPojo describe(Scope scope, DescribeVolumesRequest request) {
-        List<Volume> disks = InstanceDisks.volumes(scope, request.volumeIds());
-        if (!disks.isEmpty() && disks.size() == request.volumeIds().size()) {
-            return DescribeVolumesResponse.builder().volumes(disks).build();
-        }
-        var page = LISTING.page(scope, request, request.volumeIds());
+        Map<String, Volume> disks = InstanceDisks.volumes(scope, request.volumeIds());
+        var page =
+                disks.isEmpty()
+                        ? LISTING.page(scope, request, request.volumeIds())
+                        : LISTING.filters()
+                                .page(
+                                        request,
+                                        new TreeSet<>(request.volumeIds())
+                                                .stream()
+                                                        .map(
+                                                                id ->
+                                                                        Objects
+                                                                                .requireNonNullElseGet(
+                                                                                        disks.get(
+                                                                                                id),
+                                                                                        () ->
+                                                                                                LISTING
+                                                                                                        .one(
+                                                                                                                scope,
+                                                                                                                id))));
         return DescribeVolumesResponse.builder()
                 .volumes(page.rows())
                 .nextToken(page.nextToken())

@@ -72,6 +72,9 @@ final class InstanceAttributes {
 
     private static void modify(Edit edit, ModifyInstanceAttributeRequest request) {
         StoredInstance stored = edit.model(INSTANCES, request.instanceId());
+        Ec2Errors.INVALID.unless(
+                request.groups().stream().allMatch(id -> id.startsWith("sg-")),
+                "Groups takes the ids of security groups, not their names.");
         boolean checked = Vpcs.flag(request.sourceDestCheck(), stored.instance().sourceDestCheck());
         var groups =
                 request.groups().isEmpty()

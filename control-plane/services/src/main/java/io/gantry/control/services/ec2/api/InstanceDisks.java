@@ -4,11 +4,15 @@ import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ec2.core.Ec2State;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.ec2.model.InstanceBlockDeviceMapping;
+import software.amazon.awssdk.services.ec2.model.InstanceStateName;
 import software.amazon.awssdk.services.ec2.model.LaunchTemplateBlockDeviceMapping;
 import software.amazon.awssdk.services.ec2.model.ResponseLaunchTemplateData;
 import software.amazon.awssdk.services.ec2.model.Volume;
+import software.amazon.awssdk.services.ec2.model.VolumeAttachment;
 
 /**
  * Echoes the block devices of single instances, which clients read back by id. A machine has the
@@ -36,8 +40,9 @@ final class InstanceDisks {
                 .toList();
     }
 
-    static List<Volume> volumes(Scope scope, List<String> ids) {
+    static Map<String, Volume> volumes(Scope scope, List<String> ids) {
         return scope.all(Ec2State.INSTANCES)
+                .filter(row -> row.model().state() != InstanceStateName.TERMINATED)
                 .flatMap(
                         row ->
                                 disks(row.model().data())
@@ -51,9 +56,27 @@ final class InstanceDisks {
                                                                         disk.ebs())
                                                                 .volumeId(volumeId(row.id(), disk))
                                                                 .size(disk.ebs().volumeSize())
+                                                                .availabilityZone(
+                                                                        row.model()
+                                                                                .instance()
+                                                                                .placement()
+                                                                                .availabilityZone())
+                                                                .attachments(
+                                                                        List.of(
+                                                                                VolumeAttachment
+                                                                                        .builder()
+                                                                                        .instanceId(
+                                                                                                row
+                                                                                                        .id())
+                                                                                        .device(
+                                                                                                disk
+                                                                                                        .deviceName())
+                                                                                        .state(
+                                                                                                "attached")
+                                                                                        .build()))
                                                                 .state("in-use")
                                                                 .build()))
-                .toList();
+                .collect(Collectors.toMap(Volume::volumeId, each -> each, (first, _) -> first));
     }
 
     private static Stream<LaunchTemplateBlockDeviceMapping> disks(ResponseLaunchTemplateData data) {

@@ -5,6 +5,8 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.ec2.core.DefaultVpc;
+import io.gantry.control.services.ec2.core.Ec2State;
 import io.gantry.control.services.iam.core.IamState;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,21 +33,20 @@ final class LaunchPermissions {
         var needed = new ArrayList<Permission>();
         Stream.ofNullable(template.launchTemplateId())
                 .forEach(id -> needed.add(Ec2Resources.TEMPLATE.permission(scope, id)));
-        // A default, or a name, needs the action on all resources of its type.
+
         String subnet =
                 Objects.requireNonNullElse(
                         request.subnetId(),
                         RequestMembers.text(data, "NetworkInterfaces.SubnetId"));
-        needed.add(Ec2Resources.SUBNET.permission(scope, subnet.isEmpty() ? "*" : subnet));
-        List<String> groups =
-                RequestMembers.texts(
-                        data, "SecurityGroupIds", "SecurityGroups", "NetworkInterfaces.Groups");
-        (groups.isEmpty() ? List.of("*") : groups)
-                .forEach(
-                        id ->
-                                needed.add(
-                                        Ec2Resources.GROUP.permission(
-                                                scope, id.startsWith("sg-") ? id : "*")));
+        needed.addAll(
+                network(
+                        scope,
+                        subnet,
+                        RequestMembers.texts(
+                                data,
+                                "SecurityGroupIds",
+                                "SecurityGroups",
+                                "NetworkInterfaces.Groups")));
         // In AWS, it is its role that lets an instance join a cluster.
         if (data.userData() != null) {
             needed.add(
@@ -73,5 +74,32 @@ final class LaunchPermissions {
         return role == null
                 ? "arn:aws:iam::%s:role/*".formatted(scope.region().account())
                 : role.model().arn(scope.region().account());
+    }
+
+    /** Without a subnet, the action is needed on each that the instance may get. */
+    private static List<Permission> network(Scope scope, String subnet, List<String> groups) {
+        View view = DefaultVpc.include(scope.state());
+        var row = Ec2State.SUBNETS.find(view, subnet);
+        String vpc = row == null ? DefaultVpc.id(scope.state()) : row.model().vpcId();
+        List<String> names = groups.isEmpty() ? List.of("default") : groups;
+        Stream<String> subnetIds =
+                subnet.isEmpty()
+                        ? Ec2State.inVpc(view, Ec2State.SUBNETS, vpc).map(each -> each.id())
+                        : Stream.of(subnet);
+        Stream<String> groupIds =
+                Stream.concat(
+                        names.stream().filter(name -> name.startsWith("sg-")),
+                        Ec2State.inVpc(view, Ec2State.GROUPS, vpc)
+                                .filter(
+                                        each ->
+                                                names.stream()
+                                                        .anyMatch(
+                                                                each.model().groupName()
+                                                                        ::equalsIgnoreCase))
+                                .map(each -> each.id()));
+        return Stream.concat(
+                        subnetIds.map(id -> Ec2Resources.SUBNET.permission(scope, id)),
+                        groupIds.map(id -> Ec2Resources.GROUP.permission(scope, id)))
+                .toList();
     }
 }
