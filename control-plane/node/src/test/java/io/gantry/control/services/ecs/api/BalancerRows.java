@@ -65,7 +65,7 @@ final class BalancerRows {
         listen(log, 82, HOSTS);
     }
 
-    private static void listen(Function<Command, Reply> log, int port, String group) {
+    static void listen(Function<Command, Reply> log, int port, String group) {
         String arn = ARN + "listener/app/web/1/" + port;
         var tuple = TargetGroupTuple.builder().targetGroupArn(group).weight(1).build();
         var action =

@@ -184,4 +184,22 @@ class TrafficShiftTest extends BalancedFixture {
                 .hasMessageContaining("listener rule")
                 .hasMessageContaining("does not exist");
     }
+
+    @Test
+    void aTestRuleForTheAlternateGroupWaitsForTheSecondDeployment() {
+        BalancerRows.listen(office::submit, 83, GREEN);
+        String rule = TEST.replace("/81", "/83");
+        var advanced =
+                shifting(PRODUCTION).advancedConfiguration().copy(a -> a.testListenerRule(rule));
+        serve(
+                r ->
+                        r.loadBalancers(balancer(BLUE).copy(b -> b.advancedConfiguration(advanced)))
+                                .deploymentConfiguration(
+                                        d -> d.strategy("BLUE_GREEN").bakeTimeInMinutes(1)));
+        pass(200);
+        assertThat(weights(rule)).containsExactly(0, 1);
+        redeploy();
+        assertThat(watch(200).getLast()).containsExactly(0, 100);
+        assertThat(weights(rule)).containsExactly(0, 100);
+    }
 }

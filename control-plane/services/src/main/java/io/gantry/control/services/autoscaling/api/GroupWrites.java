@@ -249,10 +249,10 @@ public final class GroupWrites {
                                             GroupMetrics.NAMES.stream()
                                                     .filter(
                                                             name ->
-                                                                    given.isEmpty()
+                                                                    (given.isEmpty()
                                                                                     || given
                                                                                             .contains(
-                                                                                                    name)
+                                                                                                    name))
                                                                             ? enable
                                                                             : before.contains(name))
                                                     .map(

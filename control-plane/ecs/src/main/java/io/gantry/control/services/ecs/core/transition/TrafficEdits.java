@@ -181,7 +181,8 @@ final class TrafficEdits {
                 }
                 if (!first
                         || !(forwardsOnlyTo(advanced.testListenerRule(), green)
-                                || (!hasHooks(service)
+                                || (staging != null
+                                        && !hasHooks(revision)
                                         && forwardsOnlyTo(advanced.testListenerRule(), blue)))) {
                     weigh(advanced.testListenerRule(), green, blue, test, errors);
                 }
@@ -197,8 +198,8 @@ final class TrafficEdits {
     }
 
     /** A hook may call the test rule. */
-    private boolean hasHooks(ServiceKey service) {
-        var configuration = edit.service(service).spec().deploymentConfiguration();
+    private static boolean hasHooks(ServiceRevision revision) {
+        var configuration = revision.spec().deploymentConfiguration();
         return configuration != null && !configuration.lifecycleHooks().isEmpty();
     }
 
