@@ -47,4 +47,11 @@ public enum HostCheck {
     public Finding finding(Finding.Severity severity, String message, String remedy) {
         return new Finding(id(), severity, message, remedy);
     }
+
+    /** Only the nodes can find this. */
+    public static Finding disconnected() {
+        return NODES.warning(
+                "the worker is not connected, so it gets no tasks and no machine probes it",
+                "run \"systemctl start gantry-worker\", and read its log");
+    }
 }

@@ -189,7 +189,10 @@ final class MachineChecks {
             List<Finding> remote =
                     answer.findings().stream()
                             .map(Diagnosis.Entry::finding)
-                            .filter(finding -> !ranHere.contains(finding.check()))
+                            .filter(
+                                    finding ->
+                                            !ranHere.contains(finding.check())
+                                                    || finding.equals(HostCheck.disconnected()))
                             .toList();
             findings.addAll(remote);
             checked.addAll(answer.passed());

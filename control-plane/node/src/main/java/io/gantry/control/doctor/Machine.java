@@ -55,11 +55,8 @@ public record Machine(
 
     /** A worker without a session, of which the nodes have no report. */
     public static Machine disconnected(String id) {
-        Finding finding =
-                HostCheck.NODES.warning(
-                        "the worker is not connected, so it gets no tasks and no machine probes it",
-                        "run \"systemctl start gantry-worker\", and read its log");
-        return new Machine(id, "worker " + id, "", 0, CheckReport.EMPTY, List.of(finding));
+        return new Machine(
+                id, "worker " + id, "", 0, CheckReport.EMPTY, List.of(HostCheck.disconnected()));
     }
 
     private static String remedy(HostGuarantee guarantee) {

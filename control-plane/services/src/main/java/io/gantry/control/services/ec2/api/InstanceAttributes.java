@@ -1,7 +1,6 @@
 package io.gantry.control.services.ec2.api;
 
 import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
-import static io.gantry.control.services.ec2.api.Ec2Resources.INSTANCE;
 import static io.gantry.control.services.ec2.core.Ec2State.INSTANCES;
 
 import io.gantry.control.aws.RequestMembers;
@@ -28,12 +27,12 @@ final class InstanceAttributes {
                         DescribeInstanceAttributeRequest.class,
                         "InstanceId! Attribute!",
                         InstanceAttributes::describe)
-                .on(INSTANCE);
+                .on(Ec2Resources.INSTANCE);
         ec2.writes(
                         ModifyInstanceAttributeRequest.class,
                         "InstanceId! DisableApiTermination Groups",
                         InstanceAttributes::modify)
-                .on(INSTANCE)
+                .on(Ec2Resources.INSTANCE)
                 .alsoNeeds(Ec2Resources.onIds("Groups"))
                 .withoutEffect("DisableApiStop", "SourceDestCheck");
         ec2.reads(

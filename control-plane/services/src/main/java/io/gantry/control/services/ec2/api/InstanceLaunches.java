@@ -2,7 +2,6 @@ package io.gantry.control.services.ec2.api;
 
 import static io.gantry.control.services.ec2.api.Ec2Errors.INVALID;
 import static io.gantry.control.services.ec2.api.Ec2Errors.UNSUPPORTED;
-import static io.gantry.control.services.ec2.api.Ec2Resources.INSTANCE;
 import static io.gantry.control.services.ec2.core.Ec2State.GROUPS;
 import static io.gantry.control.services.ec2.core.Ec2State.INSTANCES;
 import static io.gantry.control.services.ec2.core.Ec2State.SUBNETS;
@@ -62,7 +61,7 @@ final class InstanceLaunches {
                                                                                 null))
                                                         .toList())
                                         .build())
-                .creates(INSTANCE, _ -> "*")
+                .creates(Ec2Resources.INSTANCE, _ -> "*")
                 .tagsIn("TagSpecifications.Tags")
                 .idempotentBy("ClientToken")
                 .sensitive("UserData")
@@ -109,7 +108,7 @@ final class InstanceLaunches {
                                                                                 .build())
                                                         .toList())
                                         .build())
-                .on(INSTANCE)
+                .on(Ec2Resources.INSTANCE)
                 .withoutEffect("Force", "SkipOsShutdown");
     }
 

@@ -15,6 +15,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.ec2.core.Routing;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.AcceptVpcPeeringConnectionRequest;
@@ -89,12 +90,13 @@ final class Peerings {
                 .on(
                         VPC,
                         (scope, request) ->
-                                Stream.ofNullable(
+                                Optional.ofNullable(
                                                 PEERING.find(
                                                         scope,
                                                         RequestMembers.text(
                                                                 request, "VpcPeeringConnectionId")))
                                         .map(row -> row.model().accepterVpcInfo().vpcId())
+                                        .stream()
                                         .toList());
         ec2.writes(
                         ModifyVpcPeeringConnectionOptionsRequest.class,
