@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -184,10 +185,11 @@ public record DriftApi(StackDocuments documents) {
             RequestContext context, DescribeStackResourceDriftsRequest request) {
         var filters = request.stackResourceDriftStatusFilters();
         var rows =
-                Stream.ofNullable(
+                Optional.ofNullable(
                                 DriftReport.TYPE.find(
                                         context.state(),
                                         stack(context.state(), request.stackName()).key()))
+                        .stream()
                         .flatMap(row -> row.model().resources().stream())
                         .filter(
                                 each ->
