@@ -25,7 +25,7 @@ final class XmlWriter {
     /**
      * An empty document.
      *
-     * @param elementName what the elements of lists are called whatever the model says, as in EC2
+     * @param elementName what the elements of lists are called in place of "member", as in EC2
      */
     XmlWriter(@Nullable String elementName) {
         this.elementName = elementName;
@@ -98,7 +98,10 @@ final class XmlWriter {
                     elements(name, element, (List<?>) value);
             case ListOf list -> {
                 open(name);
-                String each = elementName != null ? elementName : list.elementName();
+                String each =
+                        elementName != null && list.elementName().equals("member")
+                                ? elementName
+                                : list.elementName();
                 elements(each, list.element(), (List<?>) value);
                 close(name);
             }
