@@ -154,22 +154,15 @@ public final class Modules implements Schema.Source {
             Timing scalingTiming,
             List<String> skippedTypes) {
         ecs.sessions().assign(new EbsWork(new ResticRepositories(node)));
-        var backup =
-                new BackupModule(node, new Authorizer(node.replica(), node.clock(), principals()));
+        var backup = new BackupModule(node, authorizer(node));
         ecs.sessions().assign(backup.work());
         List<ServiceModule> services =
                 List.of(
                         ecs,
                         new EbsModule(node, new InstanceHosts()),
-                        new CodeDeployModule(
-                                node,
-                                ecs,
-                                new Authorizer(node.replica(), node.clock(), principals())),
+                        new CodeDeployModule(node, ecs, authorizer(node)),
                         new ScalingModule(node, scalingTiming),
-                        new StsModule(
-                                node,
-                                new Authorizer(node.replica(), node.clock(), principals()),
-                                documents),
+                        new StsModule(node, authorizer(node), documents),
                         new Ec2Module(node, new Ec2Instances()),
                         new ElbModule(node, new InstancePorts(), dnsDomain),
                         new AcmModule(node, tls),
@@ -182,10 +175,7 @@ public final class Modules implements Schema.Source {
                         new Route53Module(node, ZoneUpdates.SOURCES),
                         new CloudMapModule(node),
                         new CloudWatchModule(node),
-                        new EventBridgeModule(
-                                node,
-                                ecs.settings().hooks(),
-                                new Authorizer(node.replica(), node.clock(), principals())),
+                        new EventBridgeModule(node, ecs.settings().hooks(), authorizer(node)),
                         new SchedulerModule(node, ecs.settings().hooks()),
                         backup,
                         new AlarmModule(node),
@@ -204,25 +194,19 @@ public final class Modules implements Schema.Source {
                                                 TargetDefinitions.ofRules(region),
                                                 ScheduleTargets.taskDefinitions(
                                                         node.keyring(), region))),
-                        new S3Module(
-                                node,
-                                new Authorizer(node.replica(), node.clock(), principals()),
-                                tls.hosts()),
+                        new S3Module(node, authorizer(node), tls.hosts()),
                         new CloudFormationModule(
                                 node,
-                                new Authorizer(node.replica(), node.clock(), principals()),
+                                authorizer(node),
                                 ecs.settings().hooks(),
                                 ecs.settings().endpoints().api(),
                                 new SkipRules(skippedTypes)),
-                        new KmsModule(
-                                node, new Authorizer(node.replica(), node.clock(), principals())),
-                        new SsmModule(
-                                node, new Authorizer(node.replica(), node.clock(), principals())),
+                        new KmsModule(node, authorizer(node)),
+                        new SsmModule(node, authorizer(node)),
                         new ResticModule(node, InstanceHosts::isRegistered),
                         new IamModule(node),
                         new ResourceGroupsModule(node),
-                        new SecretsManagerModule(
-                                node, new Authorizer(node.replica(), node.clock(), principals())),
+                        new SecretsManagerModule(node, authorizer(node)),
                         new LogsModule(node));
         return Stream.concat(services.stream(), Stream.of(new TaggingModule(node, services)))
                 .toList();
@@ -238,7 +222,7 @@ public final class Modules implements Schema.Source {
 
     /** Authorizes the operations of all modules. */
     public static Authorization authorization(NodeContext node, ApiCatalog catalog) {
-        var authorizer = new Authorizer(node.replica(), node.clock(), principals());
+        var authorizer = authorizer(node);
         return new WorkerAuthorization(
                 node.replica(), authorizer, new OperationAuthorization(authorizer, catalog));
     }
@@ -263,5 +247,9 @@ public final class Modules implements Schema.Source {
         return modules.stream()
                 .flatMap(module -> module.transferEndpoints(context).stream())
                 .toList();
+    }
+
+    private static Authorizer authorizer(NodeContext node) {
+        return new Authorizer(node.replica(), node.clock(), principals());
     }
 }

@@ -1,6 +1,5 @@
 package io.gantry.control;
 
-import software.amazon.awssdk.services.resourcegroups.ResourceGroupsClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.wire.Api;
@@ -48,6 +47,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
 import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.iam.IamClient;
 import software.amazon.awssdk.services.kms.KmsClient;
+import software.amazon.awssdk.services.resourcegroups.ResourceGroupsClient;
 import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.scheduler.SchedulerClient;
@@ -99,7 +99,10 @@ class EveryOperationTest {
                 Map.entry("sns", node.client(SnsClient.builder(), region, key)),
                 Map.entry(
                         "cloudformation", node.client(CloudFormationClient.builder(), region, key)),
-                Map.entry("resource-groups", node.client(ResourceGroupsClient.builder(), region, key)), Map.entry("scheduler", node.client(SchedulerClient.builder(), region, key)),
+                Map.entry(
+                        "resource-groups",
+                        node.client(ResourceGroupsClient.builder(), region, key)),
+                Map.entry("scheduler", node.client(SchedulerClient.builder(), region, key)),
                 Map.entry(
                         "application-autoscaling",
                         node.client(ApplicationAutoScalingClient.builder(), region, key)),

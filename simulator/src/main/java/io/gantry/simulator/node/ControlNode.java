@@ -162,7 +162,8 @@ public final class ControlNode {
                                 DocumentFetcher.OFFLINE,
                                 NodeTls.off(),
                                 null,
-                                world.scalingTiming(), List.of()));
+                                world.scalingTiming(),
+                                List.of()));
         // Simulated clients and workers call only ECS; building all APIs would take a tenth of a
         // run.
         Dispatcher dispatcher = dispatcher(new ApiCatalog(List.of(logic.ecs())).apis());

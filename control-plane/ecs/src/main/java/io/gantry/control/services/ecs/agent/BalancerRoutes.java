@@ -25,7 +25,10 @@ final class BalancerRoutes {
                                 !available(before, placement).equals(available(after, placement)));
     }
 
-    /** A VPC with its own balancers, and with the internal ones of other VPCs as unreachable, unless they are its peers. */
+    /**
+     * A VPC with its own balancers, and with the internal ones of other VPCs as unreachable, unless
+     * they are its peers.
+     */
     static VpcNetwork addTo(State root, VpcNetwork vpc) {
         var routes = new ArrayList<VpcNetwork.Balancer>();
         for (Placement placement : BalancerNodes.placements(root).toList()) {
@@ -39,7 +42,16 @@ final class BalancerRoutes {
                 routes.add(
                         new VpcNetwork.Balancer(
                                 placement.address(),
-                                own || vpc.peerings().stream().anyMatch(peer -> peer.vpcId().equals(balancer.vpcId())) ? available(root, placement) : List.of(),
+                                own
+                                                || vpc.peerings().stream()
+                                                        .anyMatch(
+                                                                peer ->
+                                                                        peer.vpcId()
+                                                                                .equals(
+                                                                                        balancer
+                                                                                                .vpcId()))
+                                        ? available(root, placement)
+                                        : List.of(),
                                 own && balancer.securityGroups().isEmpty()));
             }
         }

@@ -133,12 +133,7 @@ final class NetworkUpdates {
                         Check.present(root.realm(), "realm").account(),
                         taskVpcs);
         BalancerAssignments balancers = BalancerAssignments.of(root, row.id(), keys);
-        if (!balancers.undecrypted().isEmpty() && !balancers.undecrypted().equals(undecrypted)) {
-            log.atWarn()
-                    .addKeyValue("certificates", balancers.undecrypted())
-                    .log("cannot decrypt private keys, retrying");
-        }
-        undecrypted = balancers.undecrypted();
+        recordUndecrypted(balancers);
         for (VpcNetwork vpc : balancers.vpcs()) {
             if (networks.stream().noneMatch(other -> other.vni() == vpc.vni())) {
                 networks.add(vpc);
@@ -219,5 +214,14 @@ final class NetworkUpdates {
     private static boolean tasksChanged(State before, State after) {
         return TaskInterfaces.changed(before, after)
                 || ServiceConnectNamespaces.changed(before, after);
+    }
+
+    private void recordUndecrypted(BalancerAssignments balancers) {
+        if (!balancers.undecrypted().isEmpty() && !balancers.undecrypted().equals(undecrypted)) {
+            log.atWarn()
+                    .addKeyValue("certificates", balancers.undecrypted())
+                    .log("cannot decrypt private keys, retrying");
+        }
+        undecrypted = balancers.undecrypted();
     }
 }

@@ -89,22 +89,7 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
         }
         String importedId = Objects.requireNonNull(row.declaration()).importedId();
         if (current == null && importedId != null) {
-            var found =
-                    Objects.requireNonNull(ResourceReader.find(type))
-                            .read(run.calls()::read, run.region().region(), importedId);
-            if (found == null) {
-                throw new ResourceException(
-                        "The resource %s does not exist.".formatted(importedId));
-            }
-            if (StackState.owned(run.node().replica().state(), run.region())
-                    .contains(type + importedId)) {
-                throw new ResourceException("%s already belongs to a stack.".formatted(importedId));
-            }
-            return next.imported(
-                    token,
-                    importedId,
-                    run.documents().writeAttributes(found.attributes()),
-                    run.documents().write(input));
+            return importResource(next, token, type, importedId, input);
         }
         if (current == null || before == null) {
             return next.beginCreate(token, run.documents().write(input));
@@ -177,5 +162,28 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
 
     private ResourceInput read(Content input) {
         return run.documents().read(input, ResourceInput.class);
+    }
+
+    private ResourceRow importResource(
+            ResourceTransitions next,
+            String token,
+            String type,
+            String importedId,
+            ResourceInput input) {
+        var found =
+                Objects.requireNonNull(ResourceReader.find(type))
+                        .read(run.calls()::read, run.region().region(), importedId);
+        if (found == null) {
+            throw new ResourceException("The resource %s does not exist.".formatted(importedId));
+        }
+        if (StackState.owned(run.node().replica().state(), run.region())
+                .contains(type + importedId)) {
+            throw new ResourceException("%s already belongs to a stack.".formatted(importedId));
+        }
+        return next.imported(
+                token,
+                importedId,
+                run.documents().writeAttributes(found.attributes()),
+                run.documents().write(input));
     }
 }
