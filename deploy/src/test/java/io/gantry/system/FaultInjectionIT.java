@@ -196,13 +196,14 @@ class FaultInjectionIT {
         assertPassed(lossy);
         assertThat(lossPercent(back)).isZero();
 
-        String download = "$b timeout 4 $b wget -qO- http://" + back + "/big | $b wc -c";
+        // The shell reports the killed download before or after the count.
+        String download =
+                "exec 2>/dev/null; $b timeout 4 $b wget -qO- http://" + back + "/big | $b wc -c";
         var slow =
                 experiment(
                         "slow",
                         "{kind: degrade-path, peer: back, bandwidth: 80kbit, at: 0s, duration: 15s}");
-        Await.PROCESSES.until(
-                "the limit", () -> in("front", download).matches("(?s)(.*\\n)?[0-9]{4,5}"));
+        Await.PROCESSES.until("the limit", () -> in("front", download).matches("[0-9]{4,5}"));
         assertPassed(slow);
         assertThat(in("front", download)).isEqualTo("200000");
 
