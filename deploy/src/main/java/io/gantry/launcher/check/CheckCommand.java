@@ -73,9 +73,12 @@ public final class CheckCommand implements Callable<Integer> {
             results.forEach(result -> print(result, out));
             if (results.stream().anyMatch(result -> result.error() == null)) {
                 out.printf(
-                        "%d run, %d only stored, %d missing.%s%n",
+                        "%d run, %d only stored, %s%d missing.%s%n",
                         count(findings, Verdict.RUNS),
                         count(findings, Verdict.STORED),
+                        count(findings, Verdict.UNCHECKED) > 0
+                                ? count(findings, Verdict.UNCHECKED) + " unchecked, "
+                                : "",
                         count(findings, Verdict.MISSING),
                         count(findings, Verdict.MISSING) > 0 ? " See docs/start/moving.md." : "");
             }

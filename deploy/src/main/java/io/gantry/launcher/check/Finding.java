@@ -19,6 +19,7 @@ public record Finding(Verdict verdict, String subject, String type, String detai
     public enum Verdict {
         RUNS,
         STORED,
+        UNCHECKED,
         MISSING
     }
 
@@ -28,6 +29,7 @@ public record Finding(Verdict verdict, String subject, String type, String detai
         private final String type;
         private final Set<Finding> findings = new LinkedHashSet<>();
         private String caveat = "";
+        private Verdict verdict = Verdict.RUNS;
 
         Resource(String subject, String type) {
             this.subject = subject;
@@ -50,6 +52,11 @@ public record Finding(Verdict verdict, String subject, String type, String detai
             caveat = "partly checked, since " + reason;
         }
 
+        void unchecked(String reason) {
+            verdict = Verdict.UNCHECKED;
+            caveat = reason;
+        }
+
         boolean hasMissing() {
             return findings.stream().anyMatch(finding -> finding.verdict() == Verdict.MISSING);
         }
@@ -59,7 +66,7 @@ public record Finding(Verdict verdict, String subject, String type, String detai
             Stream<Finding> runs =
                     hasMissing()
                             ? Stream.empty()
-                            : Stream.of(new Finding(Verdict.RUNS, subject, type, caveat, ""));
+                            : Stream.of(new Finding(verdict, subject, type, caveat, ""));
             return Stream.concat(runs, findings.stream()).toList();
         }
     }

@@ -59,7 +59,7 @@ final class TemplateCheck {
                         template.json().has("Resources") ? PseudoParameters.UNKNOWN : FOR_LOOPS,
                         values);
         Map<String, List<String>> problems = bound.problems(ResourceTypes::find);
-        Map<String, String> skipped = SkipRules.NONE.of(bound);
+        Map<String, String> skipped = SkipRules.NONE.of(bound, _ -> false);
         // The setting "functions" is not known here.
         List<String> functions = FunctionSupport.unsupported(bound, skipped.keySet(), _ -> true);
         var findings = new LinkedHashMap<String, Finding.Resource>();

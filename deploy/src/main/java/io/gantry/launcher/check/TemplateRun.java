@@ -91,7 +91,8 @@ final class TemplateRun implements Lookups, Providers {
                 continue;
             }
             if (declared.type().equals(StackState.STACK_TYPE)) {
-                resource.partlyChecked("its template is a file of its own");
+                resource.unchecked(
+                        "its template must be in the installation's S3, and is checked as a file of its own");
             } else {
                 create(bound, declared, handler, resource);
             }

@@ -136,7 +136,12 @@ final class ChangePreview {
         ObjectNode written =
                 InitMetadata.keep(
                         before.written(),
-                        proposal.template().properties(resource.logicalId(), lookups));
+                        proposal.template().properties(resource.logicalId(), lookups),
+                        () ->
+                                documents.committedProperties(
+                                        state.get(StackState.STACKS, stack),
+                                        resource.logicalId(),
+                                        lookups));
         var names = new TreeSet<>(ResourceInput.differences(before.written(), written));
         written.propertyStream()
                 .filter(each -> Lookups.hasUnknown(each.getValue()))

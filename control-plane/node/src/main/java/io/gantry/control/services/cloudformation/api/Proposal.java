@@ -90,7 +90,7 @@ record Proposal(
         Set<String> skipped;
         try {
             bound = ParameterValue.bind(template, stack, topics, parameters);
-            skipped = templates.skips().of(bound).keySet();
+            skipped = templates.skips().of(bound, templates.hasWebhook()).keySet();
             bound.validate(
                     ResourceTypes::find,
                     skipped,

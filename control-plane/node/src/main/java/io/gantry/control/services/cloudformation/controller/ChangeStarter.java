@@ -62,7 +62,11 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
         ObjectNode written =
                 InitMetadata.keep(
                         before == null ? null : before.written(),
-                        run.template().properties(row.logicalId(), lookups));
+                        run.template().properties(row.logicalId(), lookups),
+                        () ->
+                                run.documents()
+                                        .committedProperties(
+                                                run.stack(), row.logicalId(), lookups));
         Map<String, String> tags = handler.hasTags() ? run.revision().tags() : Map.of();
 
         // The template of a nested stack can change under the same URL.

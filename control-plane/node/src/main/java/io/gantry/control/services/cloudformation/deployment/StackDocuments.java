@@ -6,6 +6,10 @@ import io.gantry.control.aws.content.ContentStore;
 import io.gantry.control.aws.content.StoreException;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.services.cloudformation.core.PhysicalResource;
+import io.gantry.control.services.cloudformation.core.StackRow;
+import io.gantry.control.services.cloudformation.template.BoundTemplate;
+import io.gantry.control.services.cloudformation.template.Lookups;
+import io.gantry.control.services.cloudformation.template.Template;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +19,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -131,5 +136,21 @@ public final class StackDocuments {
                 bytes -= texts.pollFirstEntry().getKey().size() + ENTRY_BYTES;
             }
         }
+    }
+
+    /** The properties of a resource in a stack's deployed template; empty if that lacks it. */
+    public ObjectNode committedProperties(@Nullable StackRow stack, String id, Lookups lookups) {
+        var old = stack == null ? null : stack.committed();
+        BoundTemplate bound =
+                stack == null || old == null
+                        ? null
+                        : ParameterValue.bind(
+                                Template.parse(readText(old.template())),
+                                stack.header(),
+                                old.notificationArns(),
+                                readList(old.parameters(), ParameterValue.class));
+        return bound != null && bound.resources().containsKey(id)
+                ? bound.properties(id, lookups)
+                : JsonNodeFactory.instance.objectNode();
     }
 }

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +55,11 @@ public final class InitMetadata {
     /**
      * The stored properties if the new ones only add the comments, which release 0.2.0 lacks. That
      * must replace nothing.
+     *
+     * @param committed the properties that the deployed template gives now
      */
-    public static ObjectNode keep(@Nullable ObjectNode stored, ObjectNode written) {
+    public static ObjectNode keep(
+            @Nullable ObjectNode stored, ObjectNode written, Supplier<ObjectNode> committed) {
         if (stored == null || !stored.findPath("UserData").isString()) {
             return written;
         }
@@ -68,7 +72,7 @@ public final class InitMetadata {
             return written;
         }
         owner.put("UserData", before);
-        return without.equals(stored) ? stored : written;
+        return without.equals(stored) && written.equals(committed.get()) ? stored : written;
     }
 
     /** Empty for text that is not Base64, which its API rejects. */
@@ -106,7 +110,7 @@ public final class InitMetadata {
                                                 .matches(".*(CLUSTER|ECS_INSTANCE_ATTRIBUTES).*"))
                         .map(line -> '\n' + UserData.INIT_PREFIX + line)
                         .collect(Collectors.joining());
-        return script.contains("cfn-init")
+        return script.contains("cfn-init") && !UserData.namesCluster(script)
                 ? Base64.getEncoder()
                         .encodeToString((script + comments + '\n').getBytes(StandardCharsets.UTF_8))
                 : base64;

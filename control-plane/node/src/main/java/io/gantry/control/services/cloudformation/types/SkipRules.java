@@ -1,6 +1,7 @@
 package io.gantry.control.services.cloudformation.types;
 
 import io.gantry.common.model.Wildcard;
+import io.gantry.control.aws.FunctionArns;
 import io.gantry.control.services.autoscaling.core.GroupAutomation;
 import io.gantry.control.services.cloudformation.template.BoundTemplate;
 import io.gantry.control.services.cloudformation.template.BoundTemplate.Resource;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Decides which resources of a template are not created.
@@ -32,7 +34,7 @@ public record SkipRules(List<String> types) {
                     "Not needed: an instance has no limit of network interfaces.");
 
     /** The reasons, by logical id. */
-    public Map<String, String> of(BoundTemplate template) {
+    public Map<String, String> of(BoundTemplate template, Predicate<String> hasWebhook) {
         var reasons = new TreeMap<String, String>();
         Collection<Resource> all = template.resources().values();
         boolean hooked =
@@ -47,7 +49,8 @@ public record SkipRules(List<String> types) {
             if (types.stream()
                     .anyMatch(pattern -> Wildcard.FILTER.compile(pattern).test(resource.type()))) {
                 reasons.put(resource.logicalId(), LISTED);
-            } else if (UNNEEDED.containsKey(resource.type())) {
+            } else if (UNNEEDED.containsKey(resource.type())
+                    && !isMapped(template, resource, hasWebhook)) {
                 reasons.put(resource.logicalId(), UNNEEDED.get(resource.type()));
             } else if (hooked
                     && (drainsInstances(template, resource)
@@ -77,5 +80,24 @@ public record SkipRules(List<String> types) {
                 && code.replace("_", "")
                         .toLowerCase(Locale.ROOT)
                         .contains("completelifecycleaction");
+    }
+
+    /** Whether the operator serves the function of a custom resource. */
+    private static boolean isMapped(
+            BoundTemplate template, Resource custom, Predicate<String> hasWebhook) {
+        String name = FunctionArns.name(custom.properties().path("ServiceToken").asString(""));
+        return name != null
+                ? hasWebhook.test(name)
+                : template.resources().values().stream()
+                        .filter(
+                                each ->
+                                        each.type().equals(CustomTypes.FUNCTION)
+                                                && custom.dependencies().contains(each.logicalId()))
+                        .anyMatch(
+                                each ->
+                                        hasWebhook.test(
+                                                each.properties()
+                                                        .path("FunctionName")
+                                                        .asString(each.logicalId())));
     }
 }

@@ -95,8 +95,10 @@ final class GroupRules {
                             : Math.clamp(
                                     before.desiredCapacity(), group.minSize(), group.maxSize());
             validateDesired(group, desired);
-            if (sources == 1 && !launchSources(group).equals(launchSources(before))) {
+            if (sources == 1) {
+                boolean changed = !launchSources(group).equals(launchSources(before));
                 MachineSpecs.choices(state, StoredGroup.created(group)).stream()
+                        .filter(_ -> changed)
                         .map(
                                 spec ->
                                         LaunchData.of(

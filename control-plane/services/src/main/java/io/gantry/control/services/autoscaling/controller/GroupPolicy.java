@@ -89,7 +89,7 @@ public record GroupPolicy(ScalingPolicy policy) {
                 Collections.min(values.subList(values.size() - SCALE_OUT_MINUTES, values.size()))
                         / settings.targetValue();
         if (high > 1) {
-            return (int) Math.ceil(Math.max(1, desired) * high);
+            return Steps.ceil(Math.max(1, desired) * high);
         }
         // A group without machines reports no CPU, and would never grow again.
         int minimum = settings.customizedMetricSpecification() == null ? 1 : 0;
@@ -97,7 +97,7 @@ public record GroupPolicy(ScalingPolicy policy) {
         return values.size() >= SCALE_IN_MINUTES
                         && low < SCALE_IN_MARGIN
                         && !Boolean.TRUE.equals(settings.disableScaleIn())
-                ? Math.max(Math.min(desired, minimum), (int) Math.ceil(desired * low))
+                ? Math.max(Math.min(desired, minimum), Steps.ceil(desired * low))
                 : desired;
     }
 

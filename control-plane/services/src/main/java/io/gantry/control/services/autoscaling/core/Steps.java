@@ -118,4 +118,9 @@ public record Steps(StepScalingPolicyConfiguration configuration) {
             throw new IllegalArgumentException(message);
         }
     }
+
+    /** Rounds a capacity up, ignoring the error of floating-point arithmetic. */
+    public static int ceil(double capacity) {
+        return (int) Math.ceil(capacity - 1e-9);
+    }
 }

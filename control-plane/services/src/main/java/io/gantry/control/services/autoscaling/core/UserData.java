@@ -19,8 +19,7 @@ public record UserData(String cluster, Map<String, String> attributes) {
                     "\\s*(?:(?:export|readonly|local) +)?(\\w+)=[\"']?([\\w:/${}-]+)[\"']?;?\\s*");
     private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\{(\\w+)}|(\\w+))");
     private static final Pattern BOTTLEROCKET =
-            Pattern.compile(
-                    "(?:\\[settings\\.ecs](?:[^\\n]|\\n+ *[^\\[\\s])*?\\n*\\n *|settings\\.ecs\\.)\"?cluster\"? *= *[\"']([^\"'\\n]*)");
+            Pattern.compile("settings\\.ecs\\.\"?cluster\"? *= *[\"']([^\"']*)");
     private static final Pattern INDIRECT =
             Pattern.compile(
                     "\\bcfn-init\\b|\\b(s3 cp|curl|wget|get-parameters?)\\b[^\\n]*/etc/ecs/ecs\\.config");
@@ -67,6 +66,10 @@ public record UserData(String cluster, Map<String, String> attributes) {
         }
     }
 
+    public static boolean namesCluster(String text) {
+        return cluster(withoutComments(text)) != null;
+    }
+
     /** Whether the machine is meant to be a container instance. */
     public static boolean configuresAgent(String text) {
         String script = withoutComments(text);
@@ -84,10 +87,15 @@ public record UserData(String cluster, Map<String, String> attributes) {
 
     /** Follows the shell variables that are set to literals. */
     private static @Nullable String cluster(String script) {
-        Matcher toml = BOTTLEROCKET.matcher(script);
-        String cluster = toml.find() ? toml.group(1) : null;
+        String cluster = null;
+        boolean inEcsTable = false;
         var variables = new HashMap<String, String>();
         for (String line : script.split("\n", -1)) {
+            if (line.strip().startsWith("[")) {
+                inEcsTable = line.strip().equals("[settings.ecs]");
+            }
+            Matcher toml = BOTTLEROCKET.matcher(inEcsTable ? "settings.ecs." + line.strip() : line);
+            cluster = toml.find() ? toml.group(1) : cluster;
             for (Matcher found = CLUSTER.matcher(line); found.find(); ) {
                 cluster = expand(found.group(1), variables);
             }

@@ -111,4 +111,12 @@ final class UserDataTest {
                                 .cluster())
                 .isEqualTo("blue");
     }
+
+    @Test
+    void readsALongTomlTable() {
+        String table = "[settings.ecs]\n" + "a = 1\n".repeat(2_500);
+        assertThat(UserData.parse(table + "cluster = 'blue'").cluster()).isEqualTo("blue");
+        assertThat(UserData.parse(table + "[other]\ncluster = 'blue'").cluster())
+                .isEqualTo("default");
+    }
 }

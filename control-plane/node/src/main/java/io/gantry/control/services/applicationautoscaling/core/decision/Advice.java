@@ -27,11 +27,6 @@ public record Advice(Advice.Kind kind, int count, String policy, String cause) {
         return new Advice(Kind.OUT, count, policy, cause);
     }
 
-    /** Rounds up, ignoring the error of floating-point arithmetic. */
-    static int ceil(double tasks) {
-        return (int) Math.ceil(tasks - 1e-9);
-    }
-
     static String format(double value) {
         return String.format(Locale.ROOT, "%.3f", value).replaceFirst("\\.?0+$", "");
     }

@@ -1,5 +1,6 @@
 package io.gantry.control.services.applicationautoscaling.core.decision;
 
+import io.gantry.control.services.autoscaling.core.Steps;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -35,6 +36,6 @@ public record SeasonalForecast(Map<Long, Double> history) {
 
     /** The forecast of a number of tasks, rounded up; empty without a forecast. */
     public OptionalInt tasksAt(long hour) {
-        return at(hour).stream().mapToInt(Advice::ceil).findFirst();
+        return at(hour).stream().mapToInt(Steps::ceil).findFirst();
     }
 }

@@ -1,6 +1,7 @@
 package io.gantry.control.services.applicationautoscaling.core.decision;
 
 import io.gantry.control.services.applicationautoscaling.core.decision.Series.Point;
+import io.gantry.control.services.autoscaling.core.Steps;
 import java.util.List;
 
 /**
@@ -50,7 +51,7 @@ public record TargetTracking(
                         .minServing(
                                 breach.getFirst().startMillis() - series.lagMillis(),
                                 now.nowMillis());
-        int count = Math.max(1, Advice.ceil(base * value / target));
+        int count = Math.max(1, Steps.ceil(base * value / target));
         Change last = now.last();
         boolean coolingDown =
                 last.isScaleOut()
@@ -88,7 +89,7 @@ public record TargetTracking(
                                     series.end(group.getLast()));
             peakLoad = Math.max(peakLoad, mean(group) * Math.max(1, tasks));
         }
-        int count = Advice.ceil(peakLoad / (LOW * target));
+        int count = Steps.ceil(peakLoad / (LOW * target));
         String cause =
                 "policy %s: for %d seconds the metric of all tasks together was at most %s, with a target of %s for each"
                         .formatted(
