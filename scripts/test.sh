@@ -54,7 +54,7 @@ prepare_suite() {
 lint_scripts() {
     require_commands shellcheck:shellcheck
     command -v shellcheck >/dev/null || return 0
-    find scripts .ci ./*/src control-plane/*/src deploy/images deploy/package \( -name '*.sh' -o -path '*/debian/p*' \) -print |
+    find scripts .ci ./*/src control-plane/*/src deploy/images deploy/package examples/notes/*.sh \( -name '*.sh' -o -path '*/debian/p*' \) -print |
         sed 's,^\./,,' | grep -vxFf scripts/unchecked-scripts.txt | xargs shellcheck -x
 }
 
@@ -69,7 +69,7 @@ lint_python() {
 check_console() {
     [ -x console/node_modules/.bin/eslint ] || return 0
     (cd console && npm run check) || return
-    console/node_modules/.bin/eslint -c console/eslint.config.js deploy/src/test/cdk/*.js examples/cdk/*.js
+    console/node_modules/.bin/eslint -c console/eslint.config.js deploy/src/test/cdk/*.js examples/{cdk,notes}/*.js
 }
 
 # Lists the skipped tests that are not expected to be skipped. In CI they fail the run.

@@ -14,6 +14,7 @@ test("the storage pages list what the APIs created", async (t) => {
     for (const [links, text] of [
         [["Repositories", "console/app"], "No image has been pushed."],
         [["Buckets", "console-files"], "Upload objects with aws s3 cp."],
+        [["Databases"], "Create one with aws rds create-db-instance."],
         [["Volumes"], volume.VolumeId],
         [["File systems"], system.FileSystemId],
         [["Backups"], "Schedule backups with aws backup create-backup-plan."],

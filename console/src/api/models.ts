@@ -9,10 +9,12 @@ import type { EC2 } from "@aws-sdk/client-ec2";
 import type { ECR } from "@aws-sdk/client-ecr";
 import type { ECS } from "@aws-sdk/client-ecs";
 import type { EFS } from "@aws-sdk/client-efs";
+import type { ElastiCache } from "@aws-sdk/client-elasticache";
 import type { ElasticLoadBalancingV2 } from "@aws-sdk/client-elastic-load-balancing-v2";
 import type { EventBridge } from "@aws-sdk/client-eventbridge";
 import type { IAM } from "@aws-sdk/client-iam";
 import type { KMS } from "@aws-sdk/client-kms";
+import type { RDS } from "@aws-sdk/client-rds";
 import type { S3 } from "@aws-sdk/client-s3";
 import type { Scheduler } from "@aws-sdk/client-scheduler";
 import type { SecretsManager } from "@aws-sdk/client-secrets-manager";
@@ -28,6 +30,7 @@ interface Clients {
     ec2: EC2;
     ecr: ECR;
     ecs: ECS;
+    elasticache: ElastiCache;
     elasticfilesystem: EFS;
     elasticloadbalancing: ElasticLoadBalancingV2;
     events: EventBridge;
@@ -35,6 +38,7 @@ interface Clients {
     kms: KMS;
     logs: CloudWatchLogs;
     monitoring: CloudWatch;
+    rds: RDS;
     s3: S3;
     scheduler: Scheduler;
     secretsmanager: SecretsManager;

@@ -5,6 +5,7 @@ import {
     Boxes,
     CalendarClock,
     Container,
+    Database,
     DatabaseBackup,
     FileJson,
     FlaskConical,
@@ -40,6 +41,7 @@ export const NAVIGATION: Record<string, [label: string, path: string, icon: Luci
     Store: [
         ["Repositories", "/repositories", Container],
         ["Buckets", "/buckets", Archive],
+        ["Databases", "/databases", Database],
         ["Volumes", "/volumes", HardDrive],
         ["File systems", "/file-systems", FolderTree],
         ["Backups", "/backups", DatabaseBackup],
@@ -73,6 +75,7 @@ export const PAGES: Record<string, ComponentType> = {
     "/backups": lazy(() => import("../pages/backups/Backups")),
     "/buckets": lazy(() => import("../pages/buckets/Buckets")),
     "/buckets/:name": lazy(() => import("../pages/buckets/Bucket")),
+    "/databases": lazy(() => import("../pages/volumes/Databases")),
     "/experiments": lazy(() => import("../pages/experiments/Experiments")),
     "/experiments/:run": lazy(() => import("../pages/experiments/Experiment")),
     "/file-systems": lazy(() => import("../pages/volumes/FileSystems")),

@@ -61,7 +61,7 @@ record AwsClient(Api api) {
         return query("cloudformation", "Version=2010-05-15&Action=" + query, element);
     }
 
-    private List<String> query(String service, String form, String element)
+    List<String> query(String service, String form, String element)
             throws IOException, InterruptedException {
         var headers = Map.of("Content-Type", "application/x-www-form-urlencoded");
         String response = post(service, headers, form.getBytes(StandardCharsets.UTF_8));

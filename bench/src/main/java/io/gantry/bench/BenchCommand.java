@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
             ProxyBench.class,
             RegistryBench.class,
             SnapshotBench.class,
+            DatabaseBench.class,
             StackBench.class,
             AutoscaleBench.class
         })

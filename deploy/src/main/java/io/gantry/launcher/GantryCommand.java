@@ -25,6 +25,7 @@ import io.gantry.launcher.host.InitCommand;
 import io.gantry.launcher.host.JoinCommand;
 import io.gantry.launcher.host.LeaveCommand;
 import io.gantry.launcher.host.TokenCommand;
+import io.gantry.launcher.images.ImagesCommand;
 import io.gantry.launcher.lifecycle.DownCommand;
 import io.gantry.launcher.lifecycle.LocalMachineCommand;
 import io.gantry.launcher.lifecycle.QuickstartCommand;
@@ -80,7 +81,11 @@ final class GantryCommand implements Runnable {
                             PlanCommand.class,
                             AdviseCommand.class),
                     new CommandGroup("Move stacks", CheckCommand.class, ExportCommand.class),
-                    new CommandGroup("Manage workers", WorkersCommand.class, DrainCommand.class),
+                    new CommandGroup(
+                            "Manage workers",
+                            WorkersCommand.class,
+                            DrainCommand.class,
+                            ImagesCommand.class),
                     new CommandGroup(
                             "Run on several machines",
                             InitCommand.class,

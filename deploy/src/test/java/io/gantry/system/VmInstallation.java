@@ -108,19 +108,28 @@ final class VmInstallation implements AutoCloseable {
 
     private void pushImage() throws IOException {
         Files.createDirectories(lan.directory.resolve("image/bin"));
-        aws("ecr", "create-repository", "--repository-name", "busybox");
+        lan.run(
+                "sh",
+                "-ec",
+                "cp /bin/busybox image/bin; ln -s busybox image/bin/sh; tar -czf image.tgz -C image bin");
+        push("tarball:image.tgz", "busybox");
+    }
+
+    /** Copies an image into a new repository, and returns its name there. */
+    String push(String source, String repository) {
+        String image = REGISTRY + '/' + repository + ":1";
+        aws("ecr", "create-repository", "--repository-name", repository);
         lan.run(
                 "sh",
                 "-ec",
                 """
-                cp /bin/busybox image/bin
-                ln -s busybox image/bin/sh
-                tar -czf image.tgz -C image bin
                 skopeo --insecure-policy copy --dest-cert-dir "etc/containers/certs.d/$0" \\
-                    --dest-creds "AWS:$(aws ecr get-login-password)" tarball:image.tgz "docker://$1"
+                    --dest-creds "AWS:$(aws ecr get-login-password)" "$1" "docker://$2"
                 """,
                 REGISTRY,
-                IMAGE);
+                source,
+                image);
+        return image;
     }
 
     void onBoth(Consumer<VirtualMachine> work) {

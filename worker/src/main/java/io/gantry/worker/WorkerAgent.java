@@ -4,6 +4,7 @@ import io.gantry.common.acs.AcsMessage;
 import io.gantry.common.acs.AcsMessage.GantryLeaseMessage;
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.acs.AcsMessage.GantryVolumeStatusMessage;
+import io.gantry.common.acs.AwsEndpoints;
 import io.gantry.common.disk.DirectoryCheck;
 import io.gantry.common.disk.DiskException;
 import io.gantry.common.http.CaBundle;
@@ -26,6 +27,7 @@ import io.gantry.worker.endpoints.CredentialStore;
 import io.gantry.worker.endpoints.EndpointParts;
 import io.gantry.worker.endpoints.EndpointServer;
 import io.gantry.worker.endpoints.StoredCredentials;
+import io.gantry.worker.endpoints.http.ApiRelay;
 import io.gantry.worker.endpoints.metrics.MetricsServer;
 import io.gantry.worker.endpoints.metrics.MetricsSettings;
 import io.gantry.worker.endpoints.metrics.MetricsText;
@@ -55,10 +57,12 @@ import io.gantry.worker.session.KnownNodes;
 import io.gantry.worker.session.RequestSigner;
 import io.gantry.worker.session.SessionSettings;
 import io.gantry.worker.session.VertxTransport;
+import io.gantry.worker.session.VertxTrust;
 import io.gantry.worker.streams.StreamService;
 import io.gantry.worker.volume.Volumes;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.http.HttpClientOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -335,7 +339,15 @@ public final class WorkerAgent implements AutoCloseable {
         }
         var listening =
                 CompletableFuture.runAsync(
-                        () -> server.listen(vertx, containers.workerAddresses()),
+                        () ->
+                                server.listen(
+                                        vertx,
+                                        containers.workerAddresses(),
+                                        new ApiRelay(
+                                                vertx,
+                                                VertxTrust.configure(
+                                                        new HttpClientOptions(), authorities),
+                                                nodes.endpoints())),
                         Thread::startVirtualThread);
         List<FoundContainer> found = containers.adopt();
         listening.join();
@@ -417,6 +429,7 @@ public final class WorkerAgent implements AutoCloseable {
         capabilities.addAll(Lookups.capabilities());
         capabilities.addAll(Volumes.capabilities(usesEngine));
         capabilities.add(GantryStreamMessage.CAPABILITY);
+        capabilities.add(AwsEndpoints.CAPABILITY);
         if (containers.streams().terminals()) {
             capabilities.add(GantryStreamMessage.TTY_CAPABILITY);
         }

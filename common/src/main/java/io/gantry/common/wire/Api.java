@@ -107,7 +107,7 @@ public final class Api {
             Class<Q> request, boolean open, BiFunction<Caller, Q, ? extends SdkPojo> handler) {
         String name = request.getSimpleName();
         Check.that(name.endsWith("Request"), name);
-        String operation = name.substring(0, name.length() - "Request".length());
+        String operation = operationName(name);
         var added = new Operation<>(operation, request, open, handler);
         Check.that(operations.put(key(operation), added) == null, operation);
         return this;
@@ -192,7 +192,13 @@ public final class Api {
     boolean isModelled(String operation) {
         return NAME.matcher(operation).matches()
                 && models().stream()
-                        .anyMatch(model -> isRequest(model + '.' + operation + "Request"));
+                        .anyMatch(
+                                model ->
+                                        isRequest(
+                                                model
+                                                        + '.'
+                                                        + operation.replace("DB", "Db")
+                                                        + "Request"));
     }
 
     Set<String> models() {
@@ -242,5 +248,12 @@ public final class Api {
 
     boolean isRest() {
         return targetPrefix == null && version == null;
+    }
+
+    /** The operation of a request class, by its simple name. The SDK respells the DB of RDS. */
+    public static String operationName(String requestClass) {
+        return requestClass
+                .substring(0, requestClass.length() - "Request".length())
+                .replace("Db", "DB");
     }
 }

@@ -228,7 +228,7 @@ public final class Dispatcher {
 
         private SdkPojo call(Identity caller, SdkPojo given) {
             Api api = directory.byModels().get(given.getClass().getPackageName());
-            String name = given.getClass().getSimpleName().replaceFirst("Request$", "");
+            String name = Api.operationName(given.getClass().getSimpleName());
             var found = new Call(api, name, _ -> given);
             call = found;
             identity = caller;

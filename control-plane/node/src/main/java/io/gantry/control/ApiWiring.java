@@ -89,6 +89,7 @@ final class ApiWiring {
                         new SessionMessenger(node.logic.ecs().sessions(), node.live),
                         new Streams.Settings(config.node(), config.nodeUrl()),
                         observer()::answered);
+        node.logic.ecs().taskCommands().bind(streams);
         channels =
                 new DataChannels(
                         vertx,

@@ -26,9 +26,7 @@ import io.gantry.control.services.acm.AcmModule;
 import io.gantry.control.services.acm.core.AcmState;
 import io.gantry.control.services.applicationautoscaling.ScalingModule;
 import io.gantry.control.services.applicationautoscaling.core.ScalingState;
-import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.autoscaling.AutoScalingModule;
-import io.gantry.control.services.autoscaling.controller.MachineProvider;
 import io.gantry.control.services.autoscaling.core.AutoScalingState;
 import io.gantry.control.services.backup.BackupModule;
 import io.gantry.control.services.backup.core.AwsBackupState;
@@ -62,9 +60,14 @@ import io.gantry.control.services.ecs.workerauth.WorkerAuthorization;
 import io.gantry.control.services.ecs.workerauth.WorkerPrincipals;
 import io.gantry.control.services.efs.EfsModule;
 import io.gantry.control.services.efs.core.EfsState;
+import io.gantry.control.services.elasticache.ElastiCacheModule;
+import io.gantry.control.services.elasticache.core.CacheState;
 import io.gantry.control.services.elb.ElbModule;
 import io.gantry.control.services.elb.core.ElbState;
 import io.gantry.control.services.elb.core.S3AccessLogs;
+import io.gantry.control.services.engines.EnginesModule;
+import io.gantry.control.services.engines.ManagedResourceGuard;
+import io.gantry.control.services.engines.core.EngineState;
 import io.gantry.control.services.eventbridge.EventBridgeModule;
 import io.gantry.control.services.eventbridge.core.EventBridgeState;
 import io.gantry.control.services.eventbridge.invoke.TargetDefinitions;
@@ -77,6 +80,9 @@ import io.gantry.control.services.kms.core.KmsState;
 import io.gantry.control.services.logs.LogsModule;
 import io.gantry.control.services.logs.controller.LogMaintenance;
 import io.gantry.control.services.logs.core.LogsState;
+import io.gantry.control.services.rds.RdsModule;
+import io.gantry.control.services.rds.core.DatabaseLifecycle;
+import io.gantry.control.services.rds.core.RdsState;
 import io.gantry.control.services.resourcegroups.ResourceGroupsModule;
 import io.gantry.control.services.resourcegroups.core.StoredResourceGroup;
 import io.gantry.control.services.route53.Route53Module;
@@ -96,12 +102,10 @@ import io.gantry.control.services.sns.core.SnsState;
 import io.gantry.control.services.ssm.SsmModule;
 import io.gantry.control.services.ssm.core.SsmState;
 import io.gantry.control.services.sts.StsModule;
-import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import io.gantry.control.services.tagging.TaggingModule;
 import java.net.URI;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Lists the services. A new service adds its state and its module here, and nowhere else. */
 public final class Modules implements Schema.Source {
@@ -141,18 +145,16 @@ public final class Modules implements Schema.Source {
         KmsState.declare(schema);
         StoredResourceGroup.TYPE.declare(schema);
         S3AccessLogs.CURSORS.declare(schema);
+        EngineState.declare(schema);
+        RdsState.declare(schema);
+        CacheState.declare(schema);
     }
 
     /** Creates the services of a node. */
     public static List<ServiceModule> of(
-            NodeContext node,
-            EcsModule ecs,
-            MachineProvider machines,
-            DocumentFetcher documents,
-            NodeTls tls,
-            @Nullable String dnsDomain,
-            Timing scalingTiming,
-            List<String> skippedTypes) {
+            NodeContext node, EcsModule ecs, NodeLogic.Choices choices) {
+        NodeTls tls = choices.tls();
+        String dnsDomain = choices.dnsDomain();
         ecs.sessions().assign(new EbsWork(new ResticRepositories(node)));
         var backup = new BackupModule(node, authorizer(node));
         ecs.sessions().assign(backup.work());
@@ -161,15 +163,15 @@ public final class Modules implements Schema.Source {
                         ecs,
                         new EbsModule(node, new InstanceHosts()),
                         new CodeDeployModule(node, ecs, authorizer(node)),
-                        new ScalingModule(node, scalingTiming),
-                        new StsModule(node, authorizer(node), documents),
+                        new ScalingModule(node, choices.scalingTiming()),
+                        new StsModule(node, authorizer(node), choices.documents()),
                         new Ec2Module(node, new Ec2Instances()),
                         new ElbModule(node, new InstancePorts(), dnsDomain),
                         new AcmModule(node, tls),
                         new EfsModule(node),
                         new AutoScalingModule(
                                 node,
-                                machines,
+                                choices.ecs().machines(),
                                 (state, group) -> GroupWorkers.of(state, group).statuses(),
                                 new InstancePorts()),
                         new Route53Module(node, ZoneUpdates.SOURCES),
@@ -200,11 +202,19 @@ public final class Modules implements Schema.Source {
                                 authorizer(node),
                                 ecs.settings().hooks(),
                                 ecs.settings().endpoints().api(),
-                                new SkipRules(skippedTypes)),
+                                new SkipRules(choices.skippedTypes())),
                         new KmsModule(node, authorizer(node)),
                         new SsmModule(node, authorizer(node)),
                         new ResticModule(node, InstanceHosts::isRegistered),
                         new IamModule(node),
+                        new RdsModule(node, ecs.taskCommands(), dnsDomain),
+                        new ElastiCacheModule(node, dnsDomain),
+                        new EnginesModule(
+                                node,
+                                ecs.taskCommands(),
+                                tls,
+                                choices.engineImages(),
+                                List.of(new DatabaseLifecycle(), new CacheState())),
                         new ResourceGroupsModule(node),
                         new SecretsManagerModule(node, authorizer(node)),
                         new LogsModule(node));
@@ -224,7 +234,10 @@ public final class Modules implements Schema.Source {
     public static Authorization authorization(NodeContext node, ApiCatalog catalog) {
         var authorizer = authorizer(node);
         return new WorkerAuthorization(
-                node.replica(), authorizer, new OperationAuthorization(authorizer, catalog));
+                node.replica(),
+                authorizer,
+                new ManagedResourceGuard(
+                        node.replica(), catalog, new OperationAuthorization(authorizer, catalog)));
     }
 
     /** The ids of all blobs that the rows of a state refer to. */

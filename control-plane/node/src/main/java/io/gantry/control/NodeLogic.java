@@ -17,8 +17,10 @@ import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.EcsModule;
+import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,8 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
             NodeTls tls,
             @Nullable String dnsDomain,
             Timing scalingTiming,
-            List<String> skippedTypes) {
+            List<String> skippedTypes,
+            Map<Engine.Version, String> engineImages) {
         /** For a node without a network. */
         public Choices(
                 Supplier<InstallationIdentity> identity, Policy policy, EcsModule.Settings ecs) {
@@ -57,7 +60,8 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
                     NodeTls.off(),
                     null,
                     Timing.FAST,
-                    List.of());
+                    List.of(),
+                    Map.of());
         }
     }
 
@@ -77,16 +81,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
                         node,
                         choices.ecs(),
                         new Authorizer(node.replica(), node.clock(), Modules.principals()));
-        List<ServiceModule> modules =
-                Modules.of(
-                        node,
-                        ecs,
-                        choices.ecs().machines(),
-                        choices.documents(),
-                        choices.tls(),
-                        choices.dnsDomain(),
-                        choices.scalingTiming(),
-                        choices.skippedTypes());
+        List<ServiceModule> modules = Modules.of(node, ecs, choices);
         CommandLog commands = node.commands();
         Timers leader = node.loops().leader();
         new ControllerRunner(

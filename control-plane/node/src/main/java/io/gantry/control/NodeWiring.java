@@ -185,7 +185,8 @@ final class NodeWiring {
                 security.tls(),
                 config.dnsDomain(),
                 config.scalingTiming(),
-                config.skippedTypes());
+                config.skippedTypes(),
+                config.engineImages());
     }
 
     /** The API, Raft and live-store ports of all members. */

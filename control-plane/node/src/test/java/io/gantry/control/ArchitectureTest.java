@@ -82,8 +82,8 @@ class ArchitectureTest {
             List.of(
                     List.of("cloudformation"),
                     List.of("backup", "scheduler"),
-                    List.of("eventbridge"),
-                    List.of("applicationautoscaling", "codedeploy", "ecr"),
+                    List.of("elasticache", "eventbridge", "rds"),
+                    List.of("applicationautoscaling", "codedeploy", "ecr", "engines"),
                     List.of("ecs"),
                     List.of("autoscaling", "servicediscovery"),
                     List.of("cloudwatch", "route53"),

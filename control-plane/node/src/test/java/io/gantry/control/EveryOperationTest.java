@@ -43,10 +43,12 @@ import software.amazon.awssdk.services.ecr.EcrClient;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.efs.EfsClient;
+import software.amazon.awssdk.services.elasticache.ElastiCacheClient;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.iam.IamClient;
 import software.amazon.awssdk.services.kms.KmsClient;
+import software.amazon.awssdk.services.rds.RdsClient;
 import software.amazon.awssdk.services.resourcegroups.ResourceGroupsClient;
 import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -99,6 +101,8 @@ class EveryOperationTest {
                 Map.entry("sns", node.client(SnsClient.builder(), region, key)),
                 Map.entry(
                         "cloudformation", node.client(CloudFormationClient.builder(), region, key)),
+                Map.entry("rds", node.client(RdsClient.builder(), region, key)),
+                Map.entry("elasticache", node.client(ElastiCacheClient.builder(), region, key)),
                 Map.entry(
                         "resource-groups",
                         node.client(ResourceGroupsClient.builder(), region, key)),

@@ -169,7 +169,7 @@ public final class TestNode {
                                 tls,
                                 dnsDomain,
                                 Timing.FAST,
-                                skippedTypes));
+                                skippedTypes, Map.of()));
         Authentication authentication = unverified(new Callers(log, time, Modules.principals()));
         var modules = new ArrayList<>(logic.modules());
         modules.add(new SessionApi(logic.ecs().context(), new FixedSessions(new ArrayList<>())));

@@ -15,9 +15,6 @@ final class Advice {
     private static final Map<String, String> ALTERNATIVES =
             new TreeMap<>(
                     Map.ofEntries(
-                            Map.entry("rds", DATABASE),
-                            Map.entry("db", DATABASE),
-                            Map.entry("elasticache", DATABASE),
                             Map.entry("docdb", DATABASE),
                             Map.entry(
                                     "cloudfront",
@@ -32,7 +29,7 @@ final class Advice {
 
     private Advice() {}
 
-    /** For a type such as AWS::RDS::DBInstance. */
+    /** For a type such as AWS::DocDB::DBCluster. */
     static String forTemplate(String type, boolean serviceIsServed) {
         return (serviceIsServed
                         ? "Gantry has the service but not this type: remove the resource, or give it a false condition."
@@ -40,7 +37,7 @@ final class Advice {
                 + alternative(type);
     }
 
-    /** For a type such as aws_db_instance. */
+    /** For a type such as aws_docdb_cluster. */
     static String forTerraform(String type, boolean serviceIsServed) {
         return (serviceIsServed
                         ? "Gantry has the service but not this type: remove it, or set count = 0."

@@ -101,7 +101,7 @@ final class OfflineNode implements AutoCloseable {
                                                 tls,
                                                 null,
                                                 Timing.FAST,
-                                                List.of()))
+                                                List.of(), Map.of()))
                                 .modules());
         context.calls()
                 .bind(

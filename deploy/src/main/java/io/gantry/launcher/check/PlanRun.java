@@ -5,6 +5,9 @@ import io.gantry.control.aws.api.Operation;
 import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
 import io.gantry.control.services.cloudformation.template.Lookups;
+import io.gantry.control.services.engines.core.Engine;
+import io.gantry.control.services.engines.plan.Parameters;
+import io.gantry.control.services.rds.core.RdsEngine;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -31,6 +34,17 @@ final class PlanRun {
             Map.ofEntries(
                     Map.entry("Type", "load_balancer_type"),
                     Map.entry("ImageId", "ami"),
+                    Map.entry("DBInstanceClass", "instance_class"),
+                    Map.entry("MasterUsername", "username"),
+                    Map.entry(
+                            "EnableIAMDatabaseAuthentication",
+                            "iam_database_authentication_enabled"),
+                    Map.entry("DBParameterGroupFamily", "family"),
+                    Map.entry("CacheParameterGroupFamily", "family"),
+                    Map.entry("CacheNodeType", "node_type"),
+                    Map.entry("ReplicationGroupDescription", "description"),
+                    Map.entry("DBSubnetGroupDescription", "description"),
+                    Map.entry("CacheSubnetGroupDescription", "description"),
                     Map.entry("RoleName", "role"),
                     Map.entry("PolicyDocument", "policy"),
                     Map.entry("AssumeRolePolicyDocument", "assume_role_policy"),
@@ -47,6 +61,7 @@ final class PlanRun {
 
     private final OfflineNode node;
     private final StandIns standIns;
+    private int servers;
 
     PlanRun(OfflineNode node) {
         this.node = node;
@@ -96,9 +111,71 @@ final class PlanRun {
                                                     each.getValue()));
             case "aws_s3_bucket_server_side_encryption_configuration" ->
                     values.set("server_side_encryption_configuration", arguments);
+            case "aws_db_instance",
+                    "aws_rds_cluster",
+                    "aws_elasticache_cluster",
+                    "aws_elasticache_replication_group" ->
+                    completeServer(values, resource);
+            case "aws_db_parameter_group",
+                    "aws_rds_cluster_parameter_group",
+                    "aws_elasticache_parameter_group" ->
+                    checkParameters(values, resource);
+            case "aws_db_option_group" -> reject(values, resource, "option");
             default -> {}
         }
         call(operation, values, resource);
+    }
+
+    /** Leaves out what refers to other resources, so that the node validates the rest. */
+    private void completeServer(ObjectNode values, Finding.Resource resource) {
+        reject(values, resource, "replicate_source_db", "restore_to_point_in_time", "s3_import");
+        values.remove(
+                values.propertyNames().stream()
+                        .filter(
+                                name ->
+                                        name.matches(".*(group_name|security_group_ids)")
+                                                || values.path(name).isNull())
+                        .toList());
+        String name = "server" + ++servers;
+        values.put(
+                        values.has("cluster_id")
+                                ? "cache_cluster_id"
+                                : values.has("node_type")
+                                        ? "replication_group_id"
+                                        : values.has("instance_class")
+                                                ? "db_instance_identifier"
+                                                : "db_cluster_identifier",
+                        name)
+                .put("manage_master_user_password", true);
+        Map.of("username", "master", "allocated_storage", "20")
+                .forEach(
+                        (argument, value) ->
+                                values.putIfAbsent(argument, values.stringNode(value)));
+    }
+
+    private static void reject(ObjectNode values, Finding.Resource resource, String... arguments) {
+        Stream.of(arguments)
+                .filter(values::has)
+                .forEach(name -> resource.missing(name + " is not supported", Advice.CORRECT));
+    }
+
+    private static void checkParameters(ObjectNode values, Finding.Resource resource) {
+        String family = values.path("family").asString("");
+        Engine engine =
+                family.matches("(redis|valkey).*") ? Engine.VALKEY : RdsEngine.ofFamily(family);
+        for (JsonNode parameter : values.path("parameter")) {
+            try {
+                if (engine != null && parameter.hasNonNull("name")) {
+                    Parameters.validate(
+                            engine,
+                            Map.of(
+                                    parameter.path("name").asString(""),
+                                    parameter.path("value").asString("")));
+                }
+            } catch (IllegalArgumentException rejected) {
+                resource.missing(String.valueOf(rejected.getMessage()), Advice.CORRECT);
+            }
+        }
     }
 
     private static Stream<ObjectNode> blocks(JsonNode values, String name) {

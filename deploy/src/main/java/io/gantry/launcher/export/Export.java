@@ -32,6 +32,7 @@ public record Export(String text, List<String> required, List<String> omitted) {
     public static Export of(Clients clients, String cluster, Format format) {
         var graph = new Graph();
         omitSchedules(clients, new EcsReader(clients, graph).read(cluster), graph);
+        DataStores.omit(clients, graph);
         return of(graph, clients.region(), format);
     }
 

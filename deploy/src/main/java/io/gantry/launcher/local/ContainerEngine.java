@@ -11,8 +11,8 @@ import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import io.gantry.launcher.text.Failure;
 import io.gantry.worker.docker.connection.DockerConnection;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -81,9 +81,9 @@ public final class ContainerEngine implements AutoCloseable {
      *
      * @param context a tar archive with the Dockerfile
      */
-    public void build(String name, String label, String value, byte[] context) {
+    public void build(String name, String label, String value, InputStream context) {
         try {
-            client.buildImageCmd(new ByteArrayInputStream(context))
+            client.buildImageCmd(context)
                     .withTags(Set.of(name))
                     .withLabels(Map.of(label, value))
                     .exec(new BuildImageResultCallback())

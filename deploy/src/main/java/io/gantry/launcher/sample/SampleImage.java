@@ -2,6 +2,7 @@ package io.gantry.launcher.sample;
 
 import io.gantry.launcher.local.ContainerEngine;
 import io.gantry.launcher.text.Failure;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,7 +77,7 @@ public final class SampleImage {
         byte[] context = context(busybox);
         String version = version(context);
         if (!engine.hasImage(NAME, LABEL, version)) {
-            engine.build(NAME, LABEL, version, context);
+            engine.build(NAME, LABEL, version, new ByteArrayInputStream(context));
         }
         return true;
     }

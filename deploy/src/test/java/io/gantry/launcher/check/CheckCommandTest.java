@@ -102,7 +102,7 @@ class CheckCommandTest {
                 Parameters: {Database: {Type: String, Default: none}, Image: {Type: String}}
                 Conditions: {Rds: !Equals [!Ref Database, rds]}
                 Resources:
-                  Db: {Type: AWS::RDS::DBInstance, Condition: Rds}
+                  Db: {Type: AWS::DocDB::DBInstance, Condition: Rds}
                   Logs: {Type: AWS::Logs::LogGroup}
                   Task:
                     Type: AWS::ECS::TaskDefinition
@@ -115,7 +115,7 @@ class CheckCommandTest {
         assertThat(check(template, "--parameter", "Database=rds")).isOne();
         assertThat(output.toString())
                 .contains(
-                        "missing  Db (AWS::RDS::DBInstance)",
+                        "missing  Db (AWS::DocDB::DBInstance)",
                         "Move it to a stack on AWS",
                         "2 run, 0 only stored, 1 missing.");
         assertThat(check(template, "--parameter", "Typo=rds")).isEqualTo(2);
@@ -137,7 +137,7 @@ class CheckCommandTest {
                      {"address": "random_id.a", "mode": "managed", "type": "random_id"},
                      {"address": "aws_alb.a", "mode": "managed", "type": "aws_alb"}],
                    "child_modules": [{"resources": [
-                     {"address": "module.m.aws_db_instance.a", "mode": "managed", "type": "aws_db_instance", "values": {"password": "secret"}},
+                     {"address": "module.m.aws_docdb_cluster.a", "mode": "managed", "type": "aws_docdb_cluster", "values": {"password": "secret"}},
                      {"address": "module.m.late", "mode": "managed", "type": "aws_ecs_task_definition", "values": {"proxy_configuration": []}},
                      {"address": "module.m.empty", "mode": "managed", "type": "aws_ecs_task_definition", "values": {"container_definitions": "[]"}},
                      {"address": "module.m.service", "mode": "managed", "type": "aws_ecs_service", "values": {"load_balancer": [{"elb_name": "a"}]}}]}]}}}
@@ -148,7 +148,7 @@ class CheckCommandTest {
                 .containsExactly(
                         "missing data.aws_eks_cluster.a",
                         "runs aws_alb.a",
-                        "missing module.m.aws_db_instance.a",
+                        "missing module.m.aws_docdb_cluster.a",
                         "runs module.m.late partly checked, since some values are known only at deployment",
                         "missing module.m.empty Container list cannot be empty.",
                         "missing module.m.service loadBalancers.loadBalancerName is not supported");

@@ -3,6 +3,7 @@ package io.gantry.worker.core;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AcsVolume;
+import io.gantry.common.acs.AwsEndpoints;
 import io.gantry.common.acs.FirelensTask;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +38,11 @@ final class Admission {
         if (!IPC_MODES.contains(Objects.requireNonNullElse(task.ipcMode(), ""))) {
             return "ipcMode " + task.ipcMode() + " is not supported";
         }
-        if (!task.attachments().stream().allMatch(AcsTask.Attachment.SERVICE_CONNECT::equals)) {
+        if (!task.attachments().stream()
+                .allMatch(
+                        each ->
+                                each.equals(AcsTask.Attachment.SERVICE_CONNECT)
+                                        || AwsEndpoints.ATTACHMENT.equals(each.attachmentType()))) {
             return "attachments are not supported";
         }
         for (AcsTask.Association association : task.associations()) {

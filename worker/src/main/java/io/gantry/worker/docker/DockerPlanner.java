@@ -5,14 +5,16 @@ import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.HostConfig;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
-import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.runtime.ContainerNames;
 import io.gantry.worker.runtime.InjectedEnvironment;
 import io.gantry.worker.runtime.TaskNetworks;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Says in the engine's words how a container of a task is to be made. */
@@ -66,7 +68,7 @@ final class DockerPlanner {
                 client.createContainerCmd(String.valueOf(container.image()))
                         .withName(ContainerNames.container(task, container.name()))
                         .withHostConfig(host)
-                        .withEnv(environment(task, container, networkMode, frame));
+                        .withEnv(environment(client, task, container, networkMode, frame));
         if (!container.command().isEmpty()) {
             command.withCmd(container.command());
         }
@@ -79,7 +81,11 @@ final class DockerPlanner {
     }
 
     private List<String> environment(
-            AcsTask task, AcsContainer container, @Nullable String networkMode, Frame frame) {
+            DockerClient client,
+            AcsTask task,
+            AcsContainer container,
+            @Nullable String networkMode,
+            Frame frame) {
         Map<String, String> environment = new TreeMap<>();
         String workerAddress =
                 switch (String.valueOf(networkMode)) {
@@ -89,8 +95,12 @@ final class DockerPlanner {
                     default -> "";
                 };
         if (!workerAddress.isEmpty()) {
-            ContainerKey key = new ContainerKey(task.arn(), container.name());
-            environment.putAll(injected.of(key, task, workerAddress));
+            environment.putAll(
+                    injected.of(
+                            task,
+                            container,
+                            workerAddress,
+                            () -> variablesOfImage(client, container)));
         }
         environment.putAll(container.environment());
         List<String> gpus = ResourcePlan.gpus(task, container);
@@ -118,5 +128,15 @@ final class DockerPlanner {
             labels.put(DockerLabels.PORT_RANGES, String.join(",", ports.ranges()));
         }
         return labels;
+    }
+
+    private static Set<String> variablesOfImage(DockerClient client, AcsContainer container) {
+        var config = client.inspectImageCmd(String.valueOf(container.image())).exec().getConfig();
+        String[] variables = config == null ? null : config.getEnv();
+        return variables == null
+                ? Set.of()
+                : Stream.of(variables)
+                        .map(each -> each.split("=", 2)[0])
+                        .collect(Collectors.toSet());
     }
 }

@@ -7,6 +7,7 @@ import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.endpoints.document.ContainerDocument;
 import io.gantry.worker.endpoints.document.TaskDocument;
+import io.gantry.worker.endpoints.http.ApiRelay;
 import io.gantry.worker.endpoints.http.HttpFront;
 import io.gantry.worker.endpoints.http.Reply;
 import io.gantry.worker.endpoints.http.Request;
@@ -91,9 +92,18 @@ public final class EndpointServer implements AutoCloseable {
      * a warning.
      */
     public void listen(Vertx vertx, List<String> addresses) {
+        listen(vertx, addresses, null);
+    }
+
+    /** The same, and relays the AWS calls of tasks. */
+    public void listen(Vertx vertx, List<String> addresses, @Nullable ApiRelay relay) {
         HttpFront front =
                 new HttpFront(
-                        vertx, this::answer, new TaskShares(parts.clock(), this::taskOf), token);
+                                vertx,
+                                this::answer,
+                                new TaskShares(parts.clock(), this::taskOf),
+                                token)
+                        .relaying(relay);
         for (String address : addresses) {
             if (!PendingAddresses.exists(address)) {
                 pending.add(address, later -> listen(front, later, port));

@@ -151,8 +151,7 @@ final class ProcessPlanner {
                 environment.put("PORT", port);
             }
         }
-        environment.putAll(
-                injected.of(new ContainerKey(task.arn(), container.name()), task, workerAddress));
+        environment.putAll(injected.of(task, container, workerAddress, Set::of));
         environment.putAll(container.environment());
         return environment;
     }

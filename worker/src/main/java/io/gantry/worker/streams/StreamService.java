@@ -2,6 +2,7 @@ package io.gantry.worker.streams;
 
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.http.CaBundle;
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.stream.StreamControl;
 import io.gantry.common.time.Clock;
 import io.gantry.worker.core.LocalContainer;
@@ -147,7 +148,7 @@ public final class StreamService implements AutoCloseable {
     private StreamControl serve(GantryStreamMessage order, StreamSocket socket)
             throws InterruptedException {
         try {
-            if (open.size() > MOST) {
+            if (open.size() > MOST && !ManagedTasks.owns(order.taskArn())) {
                 throw new IOException("This worker carries %d streams already.".formatted(MOST));
             }
             if (order.kind().equals(GantryStreamMessage.EXEC)) {
@@ -184,7 +185,7 @@ public final class StreamService implements AutoCloseable {
                                     order.containerName(),
                                     container.phase().name().toLowerCase(Locale.ROOT)));
         }
-        log.atInfo()
+        (ManagedTasks.owns(order.taskArn()) ? log.atDebug() : log.atInfo())
                 .addKeyValue("task", order.taskArn())
                 .addKeyValue("container", order.containerName())
                 .addKeyValue("program", order.command().getFirst())

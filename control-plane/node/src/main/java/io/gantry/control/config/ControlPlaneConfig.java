@@ -11,6 +11,7 @@ import io.gantry.control.machines.MachinesConfig;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.core.gate.Throttling;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
+import io.gantry.control.services.engines.core.Engine;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +81,9 @@ public record ControlPlaneConfig(
         TlsConfig tls,
         LogTiming raftTiming,
         List<HostGuarantee> requiredGuarantees,
-        @Nullable Boolean trafficEncryption) {
+        @Nullable Boolean trafficEncryption,
+        @Nullable Boolean awsEndpoints,
+        Map<Engine.Version, String> engineImages) {
     private static final Duration MIN_RETENTION = Duration.ofHours(1);
     private static final Duration MAX_RETENTION = Duration.ofDays(30);
 
@@ -276,7 +280,14 @@ public record ControlPlaneConfig(
                 TlsConfig.from(settings),
                 ElectionConfig.from(settings),
                 required,
-                trafficEncryption(settings, required));
+                trafficEncryption(settings, required),
+                settings.raw("AWS_ENDPOINTS") == null ? null : settings.flag("AWS_ENDPOINTS", true),
+                settings.list("ENGINE_IMAGES", ControlPlaneConfig::engineImage).stream()
+                        .collect(
+                                Collectors.toMap(
+                                        Map.Entry::getKey,
+                                        Map.Entry::getValue,
+                                        (_, last) -> last)));
     }
 
     /** Requiring the guarantee turns encryption on. */
@@ -348,6 +359,14 @@ public record ControlPlaneConfig(
         return told;
     }
 
+    private static Map.Entry<Engine.Version, String> engineImage(String text) {
+        String[] parts = text.split("=", 2);
+        if (parts.length < 2 || !parts[1].strip().matches("[\\w.:/@-]{1,255}")) {
+            throw new IllegalArgumentException("expected ENGINE:VERSION=IMAGE, not '" + text + "'");
+        }
+        return Map.entry(Engine.Version.parse(parts[0]), parts[1].strip());
+    }
+
     /** What all nodes have to do alike. */
     public Policy policy() {
         return new Policy(
@@ -358,7 +377,8 @@ public record ControlPlaneConfig(
                 limits.quotas(),
                 losses.fencing() == Fencing.AUTO,
                 requiredGuarantees,
-                trafficEncryption);
+                trafficEncryption,
+                awsEndpoints);
     }
 
     /** This node among the peers. */

@@ -120,7 +120,9 @@ final class ControlNode implements AutoCloseable {
                         TlsConfig.DEFAULT,
                         LogTiming.DEFAULT,
                         List.of(),
-                        null);
+                        null,
+                        null,
+                        Map.of());
         return new ControlNode(url, ControlPlane.start(config));
     }
 

@@ -15,7 +15,7 @@ import software.amazon.awssdk.core.traits.DefaultValueTrait;
  */
 record Call(Method method, SdkPojo request, List<Object> payload) {
     String operation() {
-        return request.getClass().getSimpleName().replaceFirst("Request$", "");
+        return request.getClass().getSimpleName().replaceFirst("Request$", "").replace("Db", "DB");
     }
 
     boolean hasClientToken() {

@@ -69,14 +69,7 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
             View before = context.state();
             Change<M> change = next.get();
             Resource<M> row = change.row();
-            var added = new ArrayList<Value>();
-            change.values()
-                    .forEach(
-                            (version, value) ->
-                                    added.addAll(newValue(before, valueId(row, version), value)));
-            var values =
-                    new EncryptedValues.UpdateValues(
-                            type.reference(row.id()), added, row.model().versionIds());
+            Command write = write(before, change);
             // Validated against the state that newValue saw.
             Resource<M> old = type.find(before, row.id());
             if (row.version() != (old == null ? 0 : old.version())) {
@@ -85,8 +78,7 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
             if (row.equals(old)) {
                 return row;
             }
-            var put = new ResourceCommands.PutResource(row);
-            Reply reply = context.log().commit(Command.Atomic.of(List.of(values, put)));
+            Reply reply = context.log().commit(write);
             if (!(reply instanceof Reply.Rejected rejected)
                     || !(rejected.code().equals(EncryptedValues.KEY_ROTATED)
                             || changedSince(row))) {
@@ -94,6 +86,21 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
             }
         }
         throw AwsErrors.unavailable("The resource is changing too often. Please try again.");
+    }
+
+    /** The command that stores a change which was derived from a state. */
+    public Command write(View state, Change<M> change) {
+        Resource<M> row = change.row();
+        var added = new ArrayList<Value>();
+        change.values()
+                .forEach(
+                        (version, value) ->
+                                added.addAll(newValue(state, valueId(row, version), value)));
+        return Command.Atomic.of(
+                List.of(
+                        new EncryptedValues.UpdateValues(
+                                type.reference(row.id()), added, row.model().versionIds()),
+                        new ResourceCommands.PutResource(row)));
     }
 
     private boolean changedSince(Resource<M> proposed) {

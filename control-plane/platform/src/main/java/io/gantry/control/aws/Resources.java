@@ -1,9 +1,14 @@
 package io.gantry.control.aws;
 
+import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -58,13 +63,25 @@ public final class Resources<M> {
      * @param next reads the current resource and derives the new one; runs again after a conflict
      */
     public Resource<M> put(Supplier<Resource<M>> next) {
+        return putWith(_ -> next.get());
+    }
+
+    /** The same, atomically after the commands that {@code next} adds to a list. */
+    public Resource<M> putWith(Function<List<Command>, Resource<M>> next) {
         Reply earlier = context.earlierReply();
         if (earlier != null) {
             return stored(earlier);
         }
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            Resource<M> resource = next.get();
-            Reply reply = context.log().commit(new ResourceCommands.PutResource(resource));
+            var commands = new ArrayList<Command>();
+            Resource<M> resource = next.apply(commands);
+            commands.add(new ResourceCommands.PutResource(resource));
+            Reply reply =
+                    context.log()
+                            .commit(
+                                    commands.size() == 1
+                                            ? commands.getFirst()
+                                            : Command.Atomic.of(commands));
             if (!(reply instanceof Reply.Rejected rejected && lostRace(resource, rejected))) {
                 return stored(reply);
             }
@@ -74,6 +91,7 @@ public final class Resources<M> {
 
     private boolean lostRace(Resource<M> proposed, Reply.Rejected rejected) {
         return rejected.code().equals(ResourceType.VERSION_CONFLICT)
+                || rejected.code().equals(EncryptedValues.KEY_ROTATED)
                 || (proposed.version() == 0 && find(proposed.id()) != null);
     }
 

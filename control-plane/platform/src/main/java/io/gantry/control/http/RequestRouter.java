@@ -3,6 +3,7 @@ package io.gantry.control.http;
 import static io.gantry.control.http.HttpServer.LARGEST_BODY_BYTES;
 import static io.gantry.control.http.HttpServer.MAX_HEADERS;
 
+import io.gantry.common.acs.AwsEndpoints;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
@@ -59,7 +60,10 @@ record RequestRouter(
                             "The request has more than " + MAX_HEADERS + " headers."));
             return;
         }
-        Upgrade upgrade = request.canUpgradeToWebSocket() ? upgrades.get(request.path()) : null;
+        Upgrade upgrade =
+                !isRelayed(request) && request.canUpgradeToWebSocket()
+                        ? upgrades.get(request.path())
+                        : null;
         if (upgrade != null && !connections.acceptsWebSocket()) {
             reject(
                     request,
@@ -74,7 +78,10 @@ record RequestRouter(
             upgrade.open(request);
             return;
         }
-        Page page = HttpMethod.GET.equals(request.method()) ? pages.get(request.path()) : null;
+        Page page =
+                !isRelayed(request) && HttpMethod.GET.equals(request.method())
+                        ? pages.get(request.path())
+                        : null;
         HttpRequest head = Requests.received(request);
         TransferEndpoint endpoint = transferEndpoint(head, page != null);
         if (endpoint != null) {
@@ -112,6 +119,11 @@ record RequestRouter(
                 || (query != null && query.contains("X-Amz-Signature="));
     }
 
+    /** A task's request bypasses its routes and security groups, so it reaches only AWS APIs. */
+    private static boolean isRelayed(HttpServerRequest request) {
+        return request.headers().contains(AwsEndpoints.RELAY_HEADER);
+    }
+
     private void execute(HttpServerRequest request, Runnable handler) {
         try {
             virtualThreads.execute(handler);
@@ -137,6 +149,10 @@ record RequestRouter(
                     Buffer body = parts.getAndSet(Buffer.buffer());
                     if (!request.response().ended()) {
                         HttpRequest whole = head.withBody(body.getBytes());
+                        if (isRelayed(request)) {
+                            answerWithinBudget(request, whole, () -> dispatcher.dispatch(whole));
+                            return;
+                        }
                         if (site != null && site.serves(whole)) {
                             answerSite(request, whole, site);
                             return;

@@ -1,6 +1,8 @@
 package io.gantry.worker.docker.image;
 
+import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.worker.core.AgentAction;
 import io.gantry.worker.core.AgentEvent;
 import io.gantry.worker.core.ContainerKey;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pulls a container's image from the installation's registry, from a mirror, or from where its name
@@ -40,6 +43,11 @@ public final class ContainerImages {
 
     private AgentEvent.Pulled pull(AgentAction.Pull order, List<ImageSource> own)
             throws IOException, InterruptedException {
+        String local = localImage(order.task(), order.container());
+        if (local != null) {
+            pulledAs.put(order.key(), local);
+            return new AgentEvent.Pulled(order.key(), null, null);
+        }
         List<Source> sources = sources(order, own);
         Resolved resolved =
                 order.task().onFargate()
@@ -47,6 +55,12 @@ public final class ContainerImages {
                         : provide(sources);
         pulledAs.put(order.key(), resolved.image());
         return new AgentEvent.Pulled(order.key(), resolved.digest(), resolved.fallback());
+    }
+
+    /** The image that {@code gantry images engines} has built for a database or cache, if any. */
+    private @Nullable String localImage(AcsTask task, AcsContainer container) {
+        String name = container.environment().get(ManagedTasks.LOCAL_IMAGE);
+        return name != null && ManagedTasks.owns(task.arn()) && images.has(name) ? name : null;
     }
 
     private List<Source> sources(AgentAction.Pull order, List<ImageSource> own) {
@@ -102,7 +116,9 @@ public final class ContainerImages {
         String image = String.valueOf(order.container().image());
         if (!pulledAs.containsKey(order.key())) {
             List<ImageSource> own = needs.installationImage(order.task(), order.container());
-            if (!own.isEmpty() || !mirrored(image).isEmpty()) {
+            if (!own.isEmpty()
+                    || !mirrored(image).isEmpty()
+                    || localImage(order.task(), order.container()) != null) {
                 var _ =
                         pull(
                                 new AgentAction.Pull(order.key(), order.task(), order.container()),

@@ -237,6 +237,10 @@ public final class DockerImages {
         return underWay.keySet().stream().map(Flight::image).toList();
     }
 
+    boolean has(String image) {
+        return inspect(image) != null;
+    }
+
     private @Nullable InspectImageResponse inspect(String image) {
         try {
             return client.inspectImageCmd(image).exec();

@@ -1,11 +1,13 @@
 package io.gantry.worker.endpoints.http;
 
+import io.netty.handler.timeout.IdleStateHandler;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +25,7 @@ public final class HttpFront {
     private static final Logger log = LoggerFactory.getLogger(HttpFront.class);
     private static final int TIMEOUT_SECONDS = 5;
     private static final int LARGEST_BODY = 64 << 10;
+    private static final int MAX_HEAD_BYTES = 16 << 10;
 
     /** Proves that another worker of this machine passes a request on. */
     public static final String FORWARDED = "x-gantry-forwarded";
@@ -37,6 +40,7 @@ public final class HttpFront {
     private final Function<Request, Reply> answer;
     private final @Nullable TaskShares limit;
     private final String token;
+    private @Nullable ApiRelay relay;
 
     /**
      * Serves what {@code answer} answers.
@@ -55,11 +59,23 @@ public final class HttpFront {
         this.token = token;
     }
 
+    /**
+     * Passes signed AWS requests to a relay, outside the rate limit. Call it before {@link
+     * #listen}.
+     */
+    public HttpFront relaying(@Nullable ApiRelay to) {
+        relay = to;
+        return this;
+    }
+
     /** Begins to listen; blocks until it does. Port 0 takes any. */
     public HttpServer listen(String address, int port) throws IOException {
         HttpServerOptions options =
                 new HttpServerOptions()
                         .setIdleTimeout(TIMEOUT_SECONDS)
+                        .setMaxInitialLineLength(MAX_HEAD_BYTES)
+                        .setMaxHeaderSize(MAX_HEAD_BYTES)
+                        .setMaxChunkSize(ApiRelay.MAX_CHUNK_BYTES)
                         // No container asks for it, and it would be loaded all the same.
                         .setHttp2ClearTextEnabled(false);
         try {
@@ -79,6 +95,19 @@ public final class HttpFront {
     }
 
     private void received(HttpServerRequest request) {
+        if (relay != null && limit != null && ApiRelay.accepts(request)) {
+            limit.relays(request.connection());
+            // Vert.x has no idle timeout for a single connection.
+            ((ConnectionBase) request.connection())
+                    .channel()
+                    .pipeline()
+                    .replace(
+                            IdleStateHandler.class,
+                            "idle",
+                            new IdleStateHandler(0, 0, ApiRelay.IDLE_SECONDS));
+            relay.relay(request);
+            return;
+        }
         String client = request.remoteAddress().hostAddress();
         boolean forwarded = token.equals(request.getHeader(FORWARDED));
         if (limit != null

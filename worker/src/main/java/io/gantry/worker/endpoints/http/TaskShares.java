@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TaskShares {
     private static final int MAX_CONNECTIONS = 256;
+    static final int MAX_RELAYED_CONNECTIONS = 2_048;
+    private static final String RELAYED = "relayed ";
 
     private final RateLimit rate;
     private final Function<Request, @Nullable String> taskOf;
@@ -33,6 +35,13 @@ public final class TaskShares {
     void opened(HttpConnection connection) {
         connection.closeHandler(_ -> release(connection));
         assign(connection, connection.remoteAddress().hostAddress());
+    }
+
+    /** Counts a connection that carries AWS calls apart from those for metadata. */
+    void relays(HttpConnection connection) {
+        if (release(connection)) {
+            assign(connection, RELAYED + connection.remoteAddress().hostAddress());
+        }
     }
 
     /** Whether a request is to be served; counts it if so. */
@@ -56,7 +65,8 @@ public final class TaskShares {
         SequencedSet<HttpConnection> owned =
                 connections.computeIfAbsent(owner, _ -> new LinkedHashSet<>());
         owned.add(connection);
-        if (owned.size() > MAX_CONNECTIONS) {
+        if (owned.size()
+                > (owner.startsWith(RELAYED) ? MAX_RELAYED_CONNECTIONS : MAX_CONNECTIONS)) {
             HttpConnection oldest = owned.getFirst();
             release(oldest);
             oldest.close();

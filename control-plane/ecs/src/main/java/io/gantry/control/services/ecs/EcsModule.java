@@ -37,6 +37,7 @@ import io.gantry.control.services.ecs.controller.Webhooks;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.metric.CountMetrics;
+import io.gantry.control.services.ecs.stream.TaskCommands;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -69,6 +70,7 @@ public final class EcsModule implements ServiceModule {
     private final BalancerLoop balancers;
     private final Controller counts;
     private final RegionLoop scaling;
+    private final TaskCommands taskCommands = new TaskCommands();
 
     /** Starts the agent sessions. */
     public EcsModule(NodeContext node, Settings settings, Authorizer authorizer) {
@@ -138,6 +140,10 @@ public final class EcsModule implements ServiceModule {
     @Override
     public List<Controller> controllers() {
         return List.of(controllers, balancers, counts, scaling);
+    }
+
+    public TaskCommands taskCommands() {
+        return taskCommands;
     }
 
     public Settings settings() {

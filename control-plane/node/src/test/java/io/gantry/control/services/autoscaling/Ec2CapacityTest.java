@@ -279,6 +279,7 @@ Policy: {Type: AWS::AutoScaling::ScalingPolicy, Properties: {AutoScalingGroupNam
 Hook: {Type: AWS::AutoScaling::LifecycleHook, Properties: {AutoScalingGroupName: !Ref Group, LifecycleTransition: 'autoscaling:EC2_INSTANCE_TERMINATING'}}
 Drain: {Type: AWS::Lambda::Function, Properties: {Code: {ZipFile: "set_state('DRAINING'); complete_lifecycle_action()"}}}
 Invoke: {Type: AWS::Lambda::Permission, Properties: {FunctionName: !GetAtt Drain.Arn}}
+Topic: {Type: AWS::SNS::Topic, Properties: {Subscription: [{Protocol: lambda, Endpoint: !GetAtt Drain.Arn}]}}
 Force: {Type: AWS::Lambda::Function}
 Destroyer: {Type: Custom::AsgDestroyer, Properties: {ServiceToken: !GetAtt Force.Arn}}
 Key: {Type: AWS::EC2::KeyPair, Properties: {KeyName: ssh, KeyType: ed25519}}

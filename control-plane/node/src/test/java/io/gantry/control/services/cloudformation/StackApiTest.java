@@ -252,7 +252,8 @@ class StackApiTest {
 
     @Test
     void rejectsARequestBeforeAnythingIsCreated() {
-        assertThatThrownBy(() -> stacks.begin("s", "Resources: {Db: {Type: AWS::RDS::DBInstance}}"))
+        assertThatThrownBy(
+                        () -> stacks.begin("s", "Resources: {Db: {Type: AWS::DocDB::DBInstance}}"))
                 .hasMessageContaining("[Db]");
         assertThatThrownBy(() -> stacks.begin("a/b", GROUP))
                 .hasMessageContaining("StackName must start with a letter");

@@ -8,6 +8,7 @@ import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.PolicyDocument;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -283,7 +284,7 @@ public final class ApiResource<M> {
 
     /** The caller's resources; plain ones are ordered by id. */
     public Stream<Resource<M>> list(Scope scope) {
-        return lister.apply(global ? scope.global() : scope);
+        return lister.apply(global ? scope.global() : scope).filter(Managed::isVisible);
     }
 
     /** Throws the type's error if there is no such resource. */

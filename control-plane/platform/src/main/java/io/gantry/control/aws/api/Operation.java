@@ -1,5 +1,6 @@
 package io.gantry.control.aws.api;
 
+import io.gantry.common.wire.Api;
 import io.gantry.common.wire.Caller;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.CallTokens;
@@ -61,7 +62,7 @@ public final class Operation<Q extends SdkPojo> {
         this.service = service;
         this.type = type;
         this.level = level;
-        this.name = request.substring(0, request.length() - "Request".length());
+        this.name = Api.operationName(request);
         this.action = service.actionPrefix() + ':' + name;
     }
 

@@ -27,7 +27,8 @@ public final class SdkModels {
 
     /**
      * Sets those members that the type has, in any letter case. Where the model has a list, a
-     * single value becomes one, and a map or keys become tags.
+     * single value becomes one, and a map or keys become tags. Where it has a structure, a map has
+     * its members.
      */
     public static SdkPojo of(Class<?> type, Map<String, ?> members) {
         return build(Shape.Structure.of(type).newBuilder(), members);
@@ -41,7 +42,9 @@ public final class SdkModels {
                             ListTrait list = field.getTrait(ListTrait.class);
                             field.set(
                                     builder,
-                                    list == null ? value : elements(list.memberFieldInfo(), value));
+                                    list == null
+                                            ? structure(field, value)
+                                            : elements(list.memberFieldInfo(), value));
                         }
                     });
         }
@@ -62,8 +65,15 @@ public final class SdkModels {
             case List<?> keys
                     when tag != null && keys.stream().allMatch(String.class::isInstance) ->
                     keys.stream().map(key -> build(tag.get(), Map.of("Key", key))).toList();
-            case List<?> list -> list;
+            case List<?> list -> list.stream().map(each -> structure(element, each)).toList();
             default -> List.of(value);
         };
+    }
+
+    @SuppressWarnings("unchecked") // The keys are names of members.
+    private static Object structure(SdkField<?> field, Object value) {
+        return field.constructor() != null && value instanceof Map<?, ?> members
+                ? build(field.constructor().get(), (Map<String, ?>) members)
+                : value;
     }
 }

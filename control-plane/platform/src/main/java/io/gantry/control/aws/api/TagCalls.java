@@ -19,7 +19,7 @@ public record TagCalls<M>(
         Request<M, List<String>> untag) {
     /** The members that name a resource of any type. */
     static final List<String> RESOURCE_MEMBERS =
-            List.of("ResourceArn", "ResourceArns", "ResourceId", "Resources");
+            List.of("ResourceArn", "ResourceArns", "ResourceId", "Resources", "ResourceName");
 
     /** Builds one request from the tags to add or the keys to remove. */
     public interface Request<M, T> {
@@ -44,7 +44,9 @@ public record TagCalls<M>(
                                     name ->
                                             members.put(
                                                     name,
-                                                    name.matches("(?i).*arns?") ? arn : row.id()));
+                                                    name.matches("(?i).*arns?|ResourceName")
+                                                            ? arn
+                                                            : row.id()));
                     return members;
                 };
         return new TagCalls<>(

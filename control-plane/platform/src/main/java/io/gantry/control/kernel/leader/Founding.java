@@ -22,7 +22,7 @@ public final class Founding {
     void foundIfNew(State state) {
         if (state.realm() == null) {
             // If the log does not take it, the leader asks again.
-            var _ = commands.submit(new FoundRealm(realm.get()));
+            var _ = commands.submit(new FoundRealm(realm.get(), true));
         }
     }
 }

@@ -36,6 +36,9 @@ public final class PolicyKeeper {
         } else if (wanted.trafficEncryption() == null) {
             wanted = wanted.withTrafficEncryption(state.policy().trafficEncryption());
         }
+        if (wanted.awsEndpoints() == null || state.level() < Policy.GUARANTEES_LEVEL) {
+            wanted = wanted.withAwsEndpoints(state.policy().awsEndpoints());
+        }
         if (state.policy().equals(wanted)) {
             return;
         }

@@ -2,6 +2,7 @@ package io.gantry.control.kernel.state;
 
 import io.gantry.common.check.Check;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of the replicated log. Each service declares its commands in the {@link Schema}; those
@@ -14,7 +15,12 @@ public interface Command {
     }
 
     /** Founds the installation; only the first one counts. */
-    record FoundRealm(InstallationIdentity realm) implements Command {}
+    record FoundRealm(InstallationIdentity realm, @Nullable Boolean awsEndpoints)
+            implements Command {
+        public FoundRealm(InstallationIdentity realm) {
+            this(realm, null);
+        }
+    }
 
     /** Runs the deadlines that are due. */
     record Tick() implements Command {}

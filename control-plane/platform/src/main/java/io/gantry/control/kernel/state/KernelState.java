@@ -28,6 +28,9 @@ final class KernelState {
     }
 
     private static Reply found(Tx tx, Command.FoundRealm found) {
+        if (tx.before().realm() == null && found.awsEndpoints() != null) {
+            tx.setPolicy(tx.before().policy().withAwsEndpoints(found.awsEndpoints()));
+        }
         tx.found(found.realm());
         return Reply.DONE;
     }
@@ -38,7 +41,12 @@ final class KernelState {
     }
 
     private static Reply setPolicy(Tx tx, Command.SetPolicy set) {
-        tx.setPolicy(set.policy());
+        // A leader may have proposed this before the installation was founded.
+        Policy policy = set.policy();
+        tx.setPolicy(
+                policy.awsEndpoints() == null
+                        ? policy.withAwsEndpoints(tx.before().policy().awsEndpoints())
+                        : policy);
         return Reply.DONE;
     }
 

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     none
  * @param trafficEncryption whether workers encrypt the traffic between them; null if no node has
  *     ever said. A leader that does not say keeps it
+ * @param awsEndpoints whether the SDKs of tasks with a role call the installation; kept likewise
  */
 public record Policy(
         long stoppedTaskRetentionMillis,
@@ -34,7 +35,8 @@ public record Policy(
         @Nullable Map<String, Integer> quotas,
         boolean selectiveFencing,
         @Nullable List<HostGuarantee> requiredGuarantees,
-        @Nullable Boolean trafficEncryption) {
+        @Nullable Boolean trafficEncryption,
+        @Nullable Boolean awsEndpoints) {
     /** The feature level from which a running task can gain or lose its lease. */
     public static final int SELECTIVE_FENCING_LEVEL = 3;
 
@@ -67,6 +69,7 @@ public record Policy(
                 null,
                 false,
                 null,
+                null,
                 null);
     }
 
@@ -79,7 +82,8 @@ public record Policy(
                 changed,
                 selectiveFencing,
                 requiredGuarantees,
-                trafficEncryption);
+                trafficEncryption,
+                awsEndpoints);
     }
 
     public Policy withSelectiveFencing(boolean selective) {
@@ -91,7 +95,8 @@ public record Policy(
                 quotas,
                 selective,
                 requiredGuarantees,
-                trafficEncryption);
+                trafficEncryption,
+                awsEndpoints);
     }
 
     public Policy withRequiredGuarantees(List<HostGuarantee> required) {
@@ -103,7 +108,8 @@ public record Policy(
                 quotas,
                 selectiveFencing,
                 required,
-                trafficEncryption);
+                trafficEncryption,
+                awsEndpoints);
     }
 
     public Policy withTrafficEncryption(@Nullable Boolean enabled) {
@@ -115,6 +121,20 @@ public record Policy(
                 quotas,
                 selectiveFencing,
                 requiredGuarantees,
+                enabled,
+                awsEndpoints);
+    }
+
+    public Policy withAwsEndpoints(@Nullable Boolean enabled) {
+        return new Policy(
+                stoppedTaskRetentionMillis,
+                disconnectedAfterMillis,
+                lostAfterMillis,
+                keepReturned,
+                quotas,
+                selectiveFencing,
+                requiredGuarantees,
+                trafficEncryption,
                 enabled);
     }
 

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.auth;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.Authorizer;
@@ -73,7 +74,9 @@ public final class VolumeRights {
     /** Why a task that is about to start may not have its volume, or null. */
     public @Nullable String violation(State state, Task task) {
         TaskVolume volume = task.footprint().volume();
-        if (volume == null || volume.copy() == null) {
+        if (volume == null
+                || volume.copy() == null
+                || task.cluster().equals(ManagedTasks.CLUSTER)) {
             return null;
         }
         AccountRegion region = Check.present(state.realm(), "realm").home();

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.stream;
 
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Caller;
@@ -10,6 +11,7 @@ import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.http.HttpServer;
 import io.gantry.control.kernel.log.Replica;
+import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.FairShare;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.ecs.auth.InstancePermissions;
@@ -36,6 +38,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,6 +135,14 @@ public final class Streams implements AutoCloseable {
             ClusterState state = visible(fresh(), caller.identity());
             authorizer.require(caller, _ -> StreamPermissions.of(state, ask));
             Target target = Target.of(state, ask);
+            if (ask.kind() == Kind.EXEC
+                    && ManagedTasks.owns(target.taskArn())
+                    && !Authorizer.isRoot(caller.identity())) {
+                throw new StreamRefused(
+                        403,
+                        "AccessDeniedException",
+                        "Only a key of the account may run commands in the task of a database or cache.");
+            }
             Peer worker = call(ask, target, caller.identity());
             record.opened(target);
             return worker;
@@ -147,15 +158,25 @@ public final class Streams implements AutoCloseable {
         return call(ask, Target.of(visible(fresh(), client), ask), client);
     }
 
-    private Peer call(StreamAsk ask, Target target, Identity client) {
+    /** The same for a controller, which users' streams must not keep from a failover. */
+    Peer call(StreamAsk ask, AccountRegion region) {
+        return call(ask, Target.of(ClusterState.of(replica.state()).in(region), ask), null);
+    }
+
+    private Peer call(StreamAsk ask, Target target, @Nullable Identity client) {
         if (closed) {
             throw closing();
         }
-        InstallationIdentity realm = Callers.realm(replica.state(), client);
+        InstallationIdentity realm = client == null ? null : Callers.realm(replica.state(), client);
         String account = realm == null ? FairShare.NO_ACCOUNT : realm.account();
         String id = id();
         var dialled = new CompletableFuture<Peer>();
-        admit(id, new Awaited(account, target.worker(), dialled));
+        var stream = new Awaited(account, target.worker(), dialled);
+        if (client == null) {
+            awaited.put(id, stream);
+        } else {
+            admit(id, stream);
+        }
         try {
             if (!messenger.tell(target.worker(), order(id, ask, target))) {
                 throw new StreamRefused(
@@ -165,6 +186,9 @@ public final class Streams implements AutoCloseable {
                                 .formatted(target.node(), settings.node()));
             }
             Peer worker = dialled.get(settings.dialLimit().toMillis(), TimeUnit.MILLISECONDS);
+            if (client == null) {
+                return worker;
+            }
             log.atInfo()
                     .addKeyValue("kind", ask.kind().name().toLowerCase(Locale.ROOT))
                     .addKeyValue("task", target.taskArn())

@@ -7,6 +7,7 @@ import io.gantry.common.model.Arn;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.RegionLoop.Scope;
 import io.gantry.control.aws.SdkTags;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -54,13 +55,16 @@ final class EbsDriver implements ResourceDriver {
 
     @Override
     public Stream<ProtectableResource> resources(State state, AccountRegion region) {
-        return EbsState.VOLUMES.list(state, "").map(row -> describe(region, row));
+        return EbsState.VOLUMES
+                .list(state, "")
+                .filter(Managed::isVisible)
+                .map(row -> describe(region, row));
     }
 
     @Override
     public @Nullable ProtectableResource find(State state, AccountRegion region, String arn) {
         Resource<EbsVolume> row = EbsState.VOLUMES.find(state, ResourceType.idOf(arn));
-        return row != null && volumeArn(region, row.id()).equals(arn)
+        return row != null && Managed.isVisible(row) && volumeArn(region, row.id()).equals(arn)
                 ? describe(region, row)
                 : null;
     }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** The drivers of all supported types. */
 public record ResourceDrivers(List<ResourceDriver> all) {
     public static ResourceDrivers create(Authorizer authorizer) {
-        return new ResourceDrivers(List.of(new EbsDriver(), new EfsDriver(authorizer)));
+        return new ResourceDrivers(
+                List.of(new EbsDriver(), new EfsDriver(authorizer), new RdsDriver()));
     }
 
     public ResourceDriver ofType(String type) {
@@ -38,7 +39,9 @@ public record ResourceDrivers(List<ResourceDriver> all) {
         String type = typeOf(arn);
         if (type == null) {
             throw ResourceDriver.failure(
-                    "Gantry backs up EBS volumes and EFS file systems, not " + arn + ".");
+                    "Gantry backs up EBS volumes, EFS file systems and DB instances, not "
+                            + arn
+                            + ".");
         }
         ProtectableResource resource = ofType(type).find(state, region, arn);
         if (resource == null) {

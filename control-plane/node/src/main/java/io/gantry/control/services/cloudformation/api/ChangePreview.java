@@ -1,7 +1,6 @@
 package io.gantry.control.services.cloudformation.api;
 
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.cloudformation.core.Declaration;
 import io.gantry.control.services.cloudformation.core.PhysicalResource;
 import io.gantry.control.services.cloudformation.core.StackRow;
 import io.gantry.control.services.cloudformation.core.StackState;
@@ -105,7 +104,7 @@ final class ChangePreview {
                                 resource.type(),
                                 current.id(),
                                 details,
-                                resource.updateReplacePolicy() != BoundTemplate.Policy.DELETE));
+                                resource.updateReplacePolicy() == BoundTemplate.Policy.RETAIN));
             }
         }
         StackState.rows(state, StackState.RESOURCES, stack)
@@ -122,8 +121,7 @@ final class ChangePreview {
                                                 current.type(),
                                                 current.id(),
                                                 List.of(),
-                                                current.retention()
-                                                        != Declaration.Retention.DELETE));
+                                                current.retention().retains()));
                             }
                         });
         return List.copyOf(changes.values());

@@ -97,7 +97,9 @@ record Proposal(
                     new StackLookups(context.state(), templates.documents(), calls, _ -> null));
             if (!skipped.isEmpty()
                     || template.source().has("Transform")
-                    || body.contains("GetStackOutput")) {
+                    || body.contains("GetStackOutput")
+                    || bound.resources().values().stream()
+                            .anyMatch(each -> each.type().matches("AWS::(RDS|ElastiCache)::.*"))) {
                 context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
             }
             if (previous != null) {
@@ -227,6 +229,10 @@ record Proposal(
             case RETAIN -> Retention.RETAIN;
             case RETAIN_EXCEPT_ON_CREATE -> Retention.RETAIN_EXCEPT_ON_CREATE;
             case SNAPSHOT -> {
+                if (BoundTemplate.hasSnapshots(resource.type())) {
+                    yield Retention.SNAPSHOT;
+                }
+
                 // A resource of an unknown type is skipped.
                 require(
                         ResourceTypes.find(resource.type()) == null,

@@ -2,6 +2,7 @@ package io.gantry.control.services.cloudformation.controller;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.SecretMask;
+import io.gantry.control.services.cloudformation.core.Declaration;
 import io.gantry.control.services.cloudformation.core.PhysicalResource;
 import io.gantry.control.services.cloudformation.core.ProgressCommands;
 import io.gantry.control.services.cloudformation.core.ResourceRow;
@@ -32,6 +33,10 @@ import tools.jackson.databind.node.ObjectNode;
 record ResourceRunner(PhaseRun run, boolean cancelled) {
     private static final long MAX_CHANGE_MILLIS = Duration.ofHours(3).toMillis();
     private static final long MAX_DEPENDENCY_MILLIS = Duration.ofMinutes(2).toMillis();
+
+    /** Templates seldom say that a service needs the gateway, and its tasks drain for minutes. */
+    private static final long MAX_DETACH_MILLIS = Duration.ofMinutes(20).toMillis();
+
     private static final Pattern DEPENDENCY_ERROR =
             Pattern.compile(
                     "DependencyViolation|.*InUse.*|DeleteConflict|ClusterContains.*|UpdateInProgress.*");
@@ -115,7 +120,10 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                 throw failure;
             }
             if (change.action() == Action.DELETE
-                    && age < MAX_DEPENDENCY_MILLIS
+                    && age
+                            < (instance.type().equals("AWS::EC2::VPCGatewayAttachment")
+                                    ? MAX_DETACH_MILLIS
+                                    : MAX_DEPENDENCY_MILLIS)
                     && failure instanceof AwsServiceException error
                     && DEPENDENCY_ERROR.matcher(error.awsErrorDetails().errorCode()).matches()) {
                 return row;
@@ -215,7 +223,8 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                                         named(handler, instance, previous),
                                         stack,
                                         previous.tags(),
-                                        instance.token())),
+                                        instance.token()),
+                        instance.retention() == Declaration.Retention.SNAPSHOT),
                 instance.id(),
                 run.documents().attributes(instance));
     }

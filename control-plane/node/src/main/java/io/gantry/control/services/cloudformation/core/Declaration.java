@@ -19,6 +19,11 @@ public record Declaration(
     public enum Retention {
         DELETE,
         RETAIN,
-        RETAIN_EXCEPT_ON_CREATE
+        RETAIN_EXCEPT_ON_CREATE,
+        SNAPSHOT;
+
+        public boolean retains() {
+            return this == RETAIN || this == RETAIN_EXCEPT_ON_CREATE;
+        }
     }
 }

@@ -42,6 +42,9 @@ public record Instances(
 
     /** The same in the rollback of its creation. */
     Instances undoCreation(boolean retainExceptOnCreate) {
+        if (current != null && current.retention() == Retention.SNAPSHOT) {
+            return retire();
+        }
         return retire(
                 current != null && current.retention() == Retention.RETAIN && !retainExceptOnCreate
                         ? Retention.RETAIN

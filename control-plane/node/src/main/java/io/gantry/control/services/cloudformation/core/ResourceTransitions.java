@@ -89,7 +89,7 @@ public record ResourceTransitions(ResourceRow row, Phase phase, long nowMillis) 
     /** Begins to delete the first obsolete instance, or retains it. */
     public ResourceRow beginDelete(String token, boolean retain) {
         PhysicalResource instance = row.instances().obsolete().getFirst();
-        if (retain || instance.retention() != Retention.DELETE) {
+        if (retain || instance.retention().retains()) {
             return report(removed(), instance, "DELETE_SKIPPED", null);
         }
         ResourceRow next =

@@ -45,9 +45,19 @@ public final class ResourceContext {
      *
      * @param token unique to it; at most 64 letters, digits and hyphens, so also a client token
      * @param previous null at creation; at deletion the same as {@code properties}
+     * @param keepsSnapshot whether a deletion has the policy Snapshot
      */
     public record Change(
-            String token, String type, Properties properties, @Nullable Properties previous) {}
+            String token,
+            String type,
+            Properties properties,
+            @Nullable Properties previous,
+            boolean keepsSnapshot) {
+        public Change(
+                String token, String type, Properties properties, @Nullable Properties previous) {
+            this(token, type, properties, previous, false);
+        }
+    }
 
     /** The attribute that marks all attributes of a custom resource as secret. */
     public static final String NO_ECHO = "gantry:NoEcho";
@@ -100,6 +110,10 @@ public final class ResourceContext {
     /** The properties before an update; empty at creation. */
     public Properties previous() {
         return Objects.requireNonNullElse(change.previous(), Properties.EMPTY);
+    }
+
+    public boolean keepsSnapshot() {
+        return change.keepsSnapshot();
     }
 
     public boolean isUpdate() {

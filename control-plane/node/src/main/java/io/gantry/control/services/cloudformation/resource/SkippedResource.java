@@ -14,13 +14,15 @@ public final class SkippedResource {
     /** Its only property and attribute. */
     public static final String REASON = "gantry:Skipped";
 
+    private static final String ID_PREFIX = "skipped-";
+
     public static final ResourceHandler HANDLER =
             ResourceHandler.of("Skipped")
                     .properties(REASON)
                     .create(
                             context -> {
                                 context.setAttribute(REASON, context.properties().required(REASON));
-                                return "skipped-"
+                                return ID_PREFIX
                                         + context.stack().logicalId().toLowerCase(Locale.ROOT);
                             })
                     .build();
@@ -48,5 +50,10 @@ public final class SkippedResource {
                                 : kind.matches(".*(address|domainname|endpoint)")
                                         ? physicalId + ".invalid"
                                         : physicalId);
+    }
+
+    /** Whether an ARN is the {@link #attribute} of a skipped resource. */
+    public static boolean isArn(String text) {
+        return text.matches("arn:aws:\\w+:us-east-1:0{12}:\\w+:" + ID_PREFIX + "[a-z0-9]+");
     }
 }

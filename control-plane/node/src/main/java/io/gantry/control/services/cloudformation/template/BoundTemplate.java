@@ -257,7 +257,7 @@ public final class BoundTemplate {
         JsonNode value =
                 evaluator.evaluateUnder(resource.condition(), resource.json().path(name), place);
         return switch (value.isMissingNode() ? null : Values.text(value, place)) {
-            case null -> Policy.DELETE;
+            case null -> hasSnapshots(resource.type()) ? Policy.SNAPSHOT : Policy.DELETE;
             case "Delete" -> Policy.DELETE;
             case "Retain" -> Policy.RETAIN;
             case "Snapshot" -> Policy.SNAPSHOT;
@@ -327,5 +327,10 @@ public final class BoundTemplate {
                                     section,
                                     unresolved.getFirst().place()));
         }
+    }
+
+    /** Whether a type takes the policy Snapshot, which is then its default. */
+    public static boolean hasSnapshots(String type) {
+        return type.matches("AWS::RDS::DB(Instance|Cluster)");
     }
 }

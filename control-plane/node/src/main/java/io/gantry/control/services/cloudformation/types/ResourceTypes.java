@@ -2,6 +2,9 @@ package io.gantry.control.services.cloudformation.types;
 
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.types.autoscaling.AutoScalingTypes;
+import io.gantry.control.services.cloudformation.types.database.CacheTypes;
+import io.gantry.control.services.cloudformation.types.database.GroupTypes;
+import io.gantry.control.services.cloudformation.types.database.RdsTypes;
 import io.gantry.control.services.cloudformation.types.ec2.Ec2Types;
 import io.gantry.control.services.cloudformation.types.ecs.EcsTypes;
 import io.gantry.control.services.cloudformation.types.elb.ElbTypes;
@@ -31,6 +34,9 @@ public final class ResourceTypes {
                             SnsTypes.all(),
                             EcrTypes.all(),
                             EfsTypes.all(),
+                            RdsTypes.all(),
+                            CacheTypes.all(),
+                            GroupTypes.all(),
                             Ec2Types.all(),
                             ElbTypes.all(),
                             LogsTypes.all(),

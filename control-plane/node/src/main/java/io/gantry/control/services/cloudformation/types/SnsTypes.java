@@ -3,6 +3,7 @@ package io.gantry.control.services.cloudformation.types;
 import io.gantry.control.services.cloudformation.resource.Properties;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
+import io.gantry.control.services.cloudformation.resource.SkippedResource;
 import io.gantry.control.services.cloudformation.resource.Upserts;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +120,7 @@ final class SnsTypes {
             // Subscribe returns the ARN of an equal subscription that exists.
             List<String> arns =
                     context.properties().objects("Subscription").stream()
+                            .filter(each -> !SkippedResource.isArn(each.text("Endpoint", "")))
                             .map(each -> subscribe(context, each.with("TopicArn", context.id())))
                             .toList();
             context.attributes()

@@ -4,6 +4,7 @@ import static io.gantry.control.services.ebs.core.EbsState.SNAPSHOTS;
 import static io.gantry.control.services.ebs.core.EbsState.VOLUMES;
 
 import io.gantry.control.aws.restic.core.ResticState;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
@@ -70,7 +71,11 @@ public final class Snapshots {
                                             use.fencedAtMillis(),
                                             start.id()))));
         }
-        return SNAPSHOTS.put(tx, Resource.of(start.id(), snapshot).withTags(start.tags()));
+        return SNAPSHOTS.put(
+                tx,
+                Resource.of(start.id(), snapshot)
+                        .withTags(start.tags())
+                        .plusTags(Managed.isVisible(row) ? Map.of() : Managed.TAGS));
     }
 
     static Reply end(Tx tx, End end) {

@@ -2,6 +2,7 @@ package io.gantry.control.services.ec2.api;
 
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.View;
@@ -25,7 +26,7 @@ record Scope(RequestContext context, View view) {
     }
 
     <M> Stream<Resource<M>> all(ResourceType<M> type) {
-        return type.list(view, "");
+        return type.list(view, "").filter(Managed::isVisible);
     }
 
     <M> Stream<Resource<M>> inVpc(ResourceType<M> type, String vpcId) {

@@ -178,6 +178,12 @@ public final class TaskInterfaces {
 
     /** Replaces the security groups of an interface. */
     public static void setGroups(Tx tx, TaskInterface eni, List<String> groups) {
+        INTERFACES.put(tx, withGroups(tx, eni, groups));
+    }
+
+    /** The row of an interface with other security groups. */
+    public static Resource<TaskInterface> withGroups(
+            View view, TaskInterface eni, List<String> groups) {
         Resource<TaskInterface> changed =
                 rowOf(
                         new TaskInterface(
@@ -191,11 +197,9 @@ public final class TaskInterfaces {
                                 eni.privateDnsName(),
                                 groups,
                                 eni.tunnel()));
-        INTERFACES.put(
-                tx,
-                Check.present(INTERFACES.find(tx, eni.id()), eni.id())
-                        .withModel(changed.model())
-                        .withReferences(changed.references()));
+        return Check.present(INTERFACES.find(view, eni.id()), eni.id())
+                .withModel(changed.model())
+                .withReferences(changed.references());
     }
 
     /** Deletes the interface of a task, if it has one, and frees its addresses. */

@@ -6,6 +6,7 @@ import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.ApiResource;
 import io.gantry.control.aws.api.Paging;
+import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.resource.ResourceType;
@@ -82,7 +83,7 @@ final class ElbRequests {
                 arns.isEmpty() || names.isEmpty(),
                 "Names and ARNs cannot be specified at the same time");
         if (arns.isEmpty() && names.isEmpty()) {
-            return context.resources(type).list("");
+            return context.resources(type).list("").filter(Managed::isVisible);
         }
         return Stream.concat(
                 arns.stream().distinct().map(arn -> resource.get(context.scope(), arn)),

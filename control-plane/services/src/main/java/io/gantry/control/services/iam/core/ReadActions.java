@@ -33,6 +33,8 @@ final class ReadActions {
             ecs:Describe*
             ecs:Get*
             ecs:List*
+            elasticache:Describe*
+            elasticache:List*
             elasticfilesystem:Describe*
             elasticfilesystem:List*
             elasticloadbalancing:Describe*
@@ -53,6 +55,9 @@ final class ReadActions {
             cloudwatch:Describe*
             cloudwatch:Get*
             cloudwatch:List*
+            rds:Describe*
+            rds:DownloadDBLogFilePortion
+            rds:List*
             resource-groups:Get*
             resource-groups:List*
             route53:Get*

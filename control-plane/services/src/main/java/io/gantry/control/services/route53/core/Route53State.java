@@ -33,6 +33,7 @@ public final class Route53State {
 
     public static void declare(Schema.Builder schema) {
         ZONES.declare(schema);
+        ServiceName.TYPE.declare(schema);
         schema.tables(Records.TABLE, Records.USAGE)
                 .command("route53.changeRecords", 2, ChangeRecords.class, ChangeRecords::apply)
                 .command("route53.deleteZone", 2, DeleteZone.class, DeleteZone::apply);

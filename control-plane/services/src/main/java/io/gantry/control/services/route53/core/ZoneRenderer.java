@@ -4,6 +4,7 @@ import io.gantry.common.check.Check;
 import io.gantry.common.dns.DnsNames;
 import io.gantry.common.dns.RecordSet;
 import io.gantry.common.dns.Zone;
+import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.elb.core.BalancerNames;
 import io.gantry.control.services.elb.core.ElbState;
@@ -39,6 +40,7 @@ public final class ZoneRenderer {
     @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object.
     public static boolean changed(State before, State after, List<RecordSource> sources) {
         return before.get(Route53State.ZONES.table()) != after.get(Route53State.ZONES.table())
+                || before.get(ServiceName.TYPE.table()) != after.get(ServiceName.TYPE.table())
                 || before.get(Records.TABLE) != after.get(Records.TABLE)
                 || before.get(ElbState.BALANCERS.table()) != after.get(ElbState.BALANCERS.table())
                 || (after.get(Route53State.ZONES.table()).size() > 0
@@ -53,7 +55,9 @@ public final class ZoneRenderer {
     }
 
     public List<Zone> privateZones(ZoneRow.Vpc vpc) {
-        return toZones(render(zone -> zone.vpcs().contains(vpc)));
+        Map<String, List<RecordSet>> rendered = render(zone -> zone.vpcs().contains(vpc));
+        addServiceNames(rendered, root.in(new AccountRegion(vpc.region(), account)), vpc.id());
+        return toZones(rendered);
     }
 
     /** The public zones, and the names of the account's balancers. */
@@ -66,6 +70,14 @@ public final class ZoneRenderer {
         boolean home = Check.present(root.realm(), "realm").account().equals(account);
         Map<String, List<RecordSet>> rendered =
                 withBalancers(home ? BalancerNames.addresses(root, _ -> true) : balancers);
+        root.everywhere()
+                .filter(
+                        region ->
+                                home
+                                        || Check.present(region.realm(), "realm")
+                                                .account()
+                                                .equals(account))
+                .forEach(region -> addServiceNames(rendered, region, null));
         rendered.forEach(
                 (name, sets) -> {
                     for (String server : Records.nameServers(name)) {
@@ -84,13 +96,26 @@ public final class ZoneRenderer {
         addresses.forEach(
                 (name, address) -> {
                     if (!BalancerNames.isAddress(name)) {
-                        rendered.computeIfAbsent(
-                                        name.substring(name.indexOf('.') + 1),
-                                        domain -> sets(Records.defaults("", domain).stream()))
-                                .add(RecordSet.simple(name, "A", BALANCER_TTL, List.of(address)));
+                        add(rendered, RecordSet.simple(name, "A", BALANCER_TTL, List.of(address)));
                     }
                 });
         return rendered;
+    }
+
+    private void addServiceNames(
+            Map<String, List<RecordSet>> rendered, State region, @Nullable String vpcId) {
+        ServiceName.TYPE
+                .list(region, "")
+                .flatMap(row -> row.model().records(vpcId))
+                .forEach(set -> add(rendered, set));
+    }
+
+    /** Adds a record to the zone of its parent domain, which is created if there is none. */
+    private void add(Map<String, List<RecordSet>> rendered, RecordSet set) {
+        rendered.computeIfAbsent(
+                        set.name().substring(set.name().indexOf('.') + 1),
+                        domain -> sets(Records.defaults("", domain).stream()))
+                .add(set);
     }
 
     private Map<String, List<RecordSet>> render(Predicate<ZoneRow> selected) {

@@ -49,7 +49,7 @@ public final class SecretLifecycle {
         if (days < MIN_WINDOW_DAYS || days > MAX_WINDOW_DAYS) {
             throw INVALID.apply("RecoveryWindowInDays must be between 7 and 30.");
         }
-        String name = Secrets.writable(context.scope(), request.secretId()).id();
+        String name = Secrets.unowned(Secrets.writable(context.scope(), request.secretId())).id();
         Reply reply =
                 context.commit(
                         new SecretsState.ScheduleDeletion(name, Duration.ofDays(days).toMillis()));
@@ -72,7 +72,7 @@ public final class SecretLifecycle {
         if (row == null) {
             return response.name(secretId).build();
         }
-        Secrets.values(context).delete(row.id());
+        Secrets.values(context).delete(Secrets.unowned(row).id());
         return response.arn(row.model().arn()).name(row.id()).build();
     }
 
@@ -96,6 +96,11 @@ public final class SecretLifecycle {
         Secrets.update(
                 context,
                 request.secretId(),
-                row -> Secrets.active(row).minusTags(request.tagKeys()));
+                row ->
+                        Secrets.active(row)
+                                .minusTags(
+                                        request.tagKeys().stream()
+                                                .filter(key -> !key.equals(StoredSecret.OWNER_TAG))
+                                                .toList()));
     }
 }

@@ -113,6 +113,7 @@ public record SecretReads(SecretValues values) {
                                 : Instant.ofEpochMilli(deletion.requestedAtMillis()))
                 .tags(SdkTags.of(row.tags(), Tag::builder))
                 .secretVersionsToStages(stages)
+                .owningService(row.tags().get(StoredSecret.OWNER_TAG))
                 .build();
     }
 

@@ -27,7 +27,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 public final class SecretValues {
     private static final String WRITE_ACTION = "kms:GenerateDataKey";
     private static final Set<String> REENCRYPTED_STAGES =
-            Set.of(StoredSecret.CURRENT, StoredSecret.PREVIOUS, "AWSPENDING");
+            Set.of(StoredSecret.CURRENT, StoredSecret.PREVIOUS, StoredSecret.PENDING);
 
     private final CustomerKeys keys;
 

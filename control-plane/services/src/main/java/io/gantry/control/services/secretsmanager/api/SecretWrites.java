@@ -149,7 +149,7 @@ public record SecretWrites(SecretValues values) {
                 context,
                 () -> {
                     Scope scope = context.scope();
-                    var row = Secrets.active(Secrets.writable(scope, secretId));
+                    var row = Secrets.active(Secrets.unowned(Secrets.writable(scope, secretId)));
                     StoredSecret old = row.model();
                     boolean repeated = value != null && old.version(value.version().id()) != null;
                     long millis = repeated ? old.changedAtMillis() : now(context);
@@ -250,7 +250,8 @@ public record SecretWrites(SecretValues values) {
                         context,
                         request.secretId(),
                         row -> {
-                            StoredSecret moved = moved(Secrets.active(row).model(), request);
+                            StoredSecret moved =
+                                    moved(Secrets.active(Secrets.unowned(row)).model(), request);
                             return row.withModel(moved.changed(now(context), null, null));
                         });
         return UpdateSecretVersionStageResponse.builder()

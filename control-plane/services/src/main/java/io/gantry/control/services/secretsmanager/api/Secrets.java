@@ -67,6 +67,15 @@ final class Secrets {
         return row;
     }
 
+    /** Throws if a service manages the secret. */
+    static Resource<StoredSecret> unowned(Resource<StoredSecret> row) {
+        String owner = row.tags().get(StoredSecret.OWNER_TAG);
+        INVALID_REQUEST.unless(
+                owner == null,
+                "The secret is managed by " + owner + ", and can be changed only there.");
+        return row;
+    }
+
     /** Only reads resolve the ARN of a foreign account. */
     static @Nullable Resource<StoredSecret> findWritable(Scope scope, String secretId) {
         Arn arn = Arn.parse(secretId);

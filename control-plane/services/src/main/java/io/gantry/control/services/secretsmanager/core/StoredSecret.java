@@ -28,6 +28,10 @@ public record StoredSecret(
         implements EncryptedValues.Owner {
     public static final String CURRENT = "AWSCURRENT";
     public static final String PREVIOUS = "AWSPREVIOUS";
+    public static final String PENDING = "AWSPENDING";
+
+    /** The tag of a secret whose values only a service may change. */
+    public static final String OWNER_TAG = "aws:secretsmanager:owningService";
 
     private static final int MAX_VERSIONS = 100;
 

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.ContainerRestartPolicy;
@@ -75,7 +76,9 @@ public final class Payloads {
     }
 
     public AcsTask run(ClusterState state, Task task) {
-        return run(task, definition(state, task), state.imageDigests(task));
+        TaskDefinitionRow row = definition(state, task);
+        return run(
+                task, row, state.imageDigests(task), EndpointPayloads.of(state, realm, task, row));
     }
 
     public static TaskDefinitionRow definition(ClusterState state, Task task) {
@@ -109,6 +112,14 @@ public final class Payloads {
      * @param digests contents to which images are pinned, by the name of the container
      */
     public AcsTask run(Task task, TaskDefinitionRow row, Map<String, String> digests) {
+        return run(task, row, digests, List.of());
+    }
+
+    private AcsTask run(
+            Task task,
+            TaskDefinitionRow row,
+            Map<String, String> digests,
+            List<AcsTask.Attachment> endpoints) {
         TaskDefinition definition = Overridden.definition(row.definition(), task.overrides());
         return AcsTask.run(
                         arn(task),
@@ -129,7 +140,11 @@ public final class Payloads {
                 .volumes(definition.volumes().stream().map(each -> volume(task, each)).toList())
                 .associations(gpus(task))
                 .elasticNetworkInterfaces(NetworkPayloads.of(task))
-                .attachments(NetworkPayloads.attachments(task))
+                .attachments(
+                        Stream.concat(
+                                        NetworkPayloads.attachments(task).stream(),
+                                        endpoints.stream())
+                                .toList())
                 .zone(NetworkPayloads.zone(task))
                 .build();
     }

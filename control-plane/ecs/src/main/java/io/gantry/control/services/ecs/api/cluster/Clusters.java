@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api.cluster;
 
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
 import io.gantry.control.services.ecs.api.common.CapacityStrategyRules;
@@ -184,7 +185,8 @@ public final class Clusters {
                 state.clusters()
                         .streamFrom(last == null ? "" : last)
                         .map(Map.Entry::getValue)
-                        .filter(cluster -> cluster.active() && !cluster.name().equals(last));
+                        .filter(cluster -> cluster.active() && !cluster.name().equals(last))
+                        .filter(cluster -> !cluster.name().equals(ManagedTasks.CLUSTER));
         var page = pages.cut(active, Cluster::name);
         return ListClustersResponse.builder()
                 .clusterArns(page.rows().stream().map(each -> names.cluster(each.name())).toList())

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.api.definition;
 
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.api.common.ApiErrors;
@@ -185,7 +186,8 @@ public final class TaskDefinitions {
                 descending ? descending(state, family, last) : ascending(state, family, last);
         var page =
                 pages.cut(
-                        rows.filter(row -> status.equals(row.definition().statusAsString())),
+                        rows.filter(row -> status.equals(row.definition().statusAsString()))
+                                .filter(row -> !row.key().family().startsWith(ManagedTasks.PREFIX)),
                         TaskDefinitionRow::key);
         return ListTaskDefinitionsResponse.builder()
                 .taskDefinitionArns(
@@ -231,6 +233,7 @@ public final class TaskDefinitions {
                         .map(Map.Entry::getValue)
                         .takeWhile(family -> family.name().startsWith(prefix))
                         .filter(family -> !family.name().equals(last))
+                        .filter(family -> !family.name().startsWith(ManagedTasks.PREFIX))
                         .filter(family -> hasStatus(family, status))
                         // Families are remembered for ever, so that no number is given out twice.
                         .filter(family -> hasRevision(state, family));

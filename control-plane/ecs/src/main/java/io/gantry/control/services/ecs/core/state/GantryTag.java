@@ -104,6 +104,36 @@ public record GantryTag(String key, String form, Predicate<String> valid, Set<Pl
                     value -> value.equals("wait") || value.equals(LATEST_SNAPSHOT),
                     Set.of(SERVICE));
 
+    /** The SDKs' ids of the services that Gantry serves. */
+    public static final List<String> SDK_SERVICES =
+            List.of(
+                    ("acm application_auto_scaling auto_scaling backup cloudformation cloudwatch cloudwatch_logs codedeploy"
+                                    + " ec2 ecr ecs efs elastic_load_balancing_v2 elasticache eventbridge iam kms rds resource_groups"
+                                    + " resource_groups_tagging_api route_53 s3 scheduler secrets_manager servicediscovery sns ssm sts")
+                            .split(" "));
+
+    /** The services for which the SDKs of a task call Gantry. */
+    public static final GantryTag AWS_ENDPOINTS =
+            new GantryTag(
+                    "gantry:aws-endpoints",
+                    "all, none, or up to 20 of these joined by +: "
+                            + String.join(", ", SDK_SERVICES),
+                    value ->
+                            value.matches("all|none")
+                                    || TagValues.names(
+                                                    value,
+                                                    Pattern.compile(String.join("|", SDK_SERVICES)))
+                                            != null,
+                    Set.of(SERVICE, TASK, Place.TASK_DEFINITION, CLUSTER));
+
+    /** Where they call S3 in place of the relay, so that presigned URLs work outside tasks. */
+    public static final GantryTag S3_ENDPOINT =
+            new GantryTag(
+                    "gantry:s3-endpoint",
+                    "a URL without a path, such as https://gantry.example.com:8700",
+                    value -> value.matches("https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?/?"),
+                    AWS_ENDPOINTS.places());
+
     /** How long a task waits for room; this and the following ones are for RunTask alone. */
     public static final GantryTag WAIT = ofJobs(JobTags.WAIT);
 
@@ -125,7 +155,9 @@ public record GantryTag(String key, String form, Predicate<String> valid, Set<Pl
                     WAIT,
                     TIMEOUT,
                     RETRIES,
-                    QUEUE);
+                    QUEUE,
+                    AWS_ENDPOINTS,
+                    S3_ENDPOINT);
 
     public GantryTag {
         places = Set.copyOf(places);

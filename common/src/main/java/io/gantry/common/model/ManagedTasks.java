@@ -1,0 +1,22 @@
+package io.gantry.common.model;
+
+/** Identifies the tasks that Gantry runs for its own services, such as databases. */
+public final class ManagedTasks {
+    /** Starts the names of their cluster and families. No user's name has a dot. */
+    public static final String PREFIX = "gantry.";
+
+    public static final String CLUSTER = PREFIX + "managed";
+
+    /**
+     * A variable that names an image which a worker uses in place of the container's, if it has it.
+     */
+    public static final String LOCAL_IMAGE = "GANTRY_LOCAL_IMAGE";
+
+    private ManagedTasks() {}
+
+    /** Whether an ARN of ECS is that of their cluster, or of something in it. */
+    public static boolean owns(String arn) {
+        return arn.startsWith("arn:aws:ecs:")
+                && (arn + '/').startsWith('/' + CLUSTER + '/', arn.indexOf('/'));
+    }
+}

@@ -1,0 +1,65 @@
+import { listAll } from "../../api/calls";
+import { Listing } from "../../components/Listing";
+import { Page } from "../../components/Page";
+import { Status, Time } from "../../components/Status";
+
+function address(endpoint: { Address?: string; Port?: number } | undefined): string | undefined {
+    return endpoint && `${endpoint.Address}:${endpoint.Port}`;
+}
+
+export default function Databases() {
+    return (
+        <Page title="Databases">
+            <Listing
+                title="DB instances"
+                label="DB instances"
+                source={["rds", "instances"]}
+                id={(instance) => instance.DBInstanceIdentifier}
+                empty="Create one with aws rds create-db-instance."
+                load={() => listAll("rds", "describeDBInstances", {}, "DBInstances", "Marker")}
+                columns={{
+                    Instance: (instance) => instance.DBInstanceIdentifier,
+                    Cluster: (instance) => instance.DBClusterIdentifier,
+                    Status: (instance) => <Status of={instance.DBInstanceStatus} />,
+                    Engine: (instance) => `${instance.Engine} ${instance.EngineVersion}`,
+                    Size: (instance) => `${instance.DBInstanceClass}, ${instance.AllocatedStorage} GiB`,
+                    "Multi-AZ": (instance) => (instance.MultiAZ ? "yes" : "no"),
+                    Endpoint: (instance) => address(instance.Endpoint),
+                    Problem: (instance) => instance.StatusInfos?.[0]?.Message,
+                }}
+            />
+            <Listing
+                title="DB snapshots"
+                label="DB snapshots"
+                source={["rds", "snapshots"]}
+                id={(snapshot) => snapshot.DBSnapshotIdentifier}
+                empty="There are no snapshots of instances."
+                load={() => listAll("rds", "describeDBSnapshots", {}, "DBSnapshots", "Marker")}
+                columns={{
+                    Snapshot: (snapshot) => snapshot.DBSnapshotIdentifier,
+                    Instance: (snapshot) => snapshot.DBInstanceIdentifier,
+                    Type: (snapshot) => snapshot.SnapshotType,
+                    Status: (snapshot) => <Status of={snapshot.Status} />,
+                    Started: (snapshot) => <Time at={snapshot.SnapshotCreateTime} />,
+                }}
+            />
+            <Listing
+                title="Caches"
+                label="caches"
+                source={["elasticache", "clusters"]}
+                id={(cache) => cache.CacheClusterId}
+                empty="Create one with aws elasticache create-replication-group."
+                load={() =>
+                    listAll("elasticache", "describeCacheClusters", { ShowCacheNodeInfo: true }, "CacheClusters", "Marker")
+                }
+                columns={{
+                    Cache: (cache) => cache.CacheClusterId,
+                    "Replication group": (cache) => cache.ReplicationGroupId,
+                    Status: (cache) => <Status of={cache.CacheClusterStatus} />,
+                    Size: (cache) => cache.CacheNodeType,
+                    Endpoint: (cache) => address(cache.CacheNodes?.[0]?.Endpoint),
+                }}
+            />
+        </Page>
+    );
+}

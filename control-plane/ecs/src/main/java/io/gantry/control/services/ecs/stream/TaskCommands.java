@@ -1,0 +1,126 @@
+package io.gantry.control.services.ecs.stream;
+
+import io.gantry.common.stream.Channel;
+import io.gantry.common.stream.StreamControl;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.WebSocket;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Runs commands in the only container of a task, and reads its log, for Gantry's own services. */
+public final class TaskCommands {
+    private static final int MAX_OUTPUT_BYTES = 1 << 20;
+
+    private volatile @Nullable Streams streams;
+
+    /** Until this is called, all calls fail. */
+    public void bind(Streams bound) {
+        streams = bound;
+    }
+
+    /**
+     * The output of a command. It fails unless the command exits with 0 in time, which may still
+     * run then.
+     */
+    public CompletableFuture<String> run(
+            AccountRegion region, Task task, List<String> command, String input, Duration timeout) {
+        return open(
+                region,
+                ask(StreamAsk.Kind.EXEC, task, command, null),
+                input.getBytes(StandardCharsets.UTF_8),
+                timeout);
+    }
+
+    /** The last lines that the container has written. */
+    public CompletableFuture<String> log(
+            AccountRegion region, Task task, int lines, Duration timeout) {
+        return open(region, ask(StreamAsk.Kind.LOGS, task, List.of(), lines), new byte[0], timeout);
+    }
+
+    private static StreamAsk ask(
+            StreamAsk.Kind kind, Task task, List<String> command, @Nullable Integer lines) {
+        return new StreamAsk(
+                kind,
+                task.cluster(),
+                task.id().toString(),
+                null,
+                command,
+                false,
+                0,
+                0,
+                false,
+                lines,
+                null,
+                false);
+    }
+
+    private CompletableFuture<String> open(
+            AccountRegion region, StreamAsk ask, byte[] input, Duration timeout) {
+        Streams bound = streams;
+        if (bound == null) {
+            return CompletableFuture.failedFuture(new IOException("The node is starting."));
+        }
+        var result = new CompletableFuture<String>();
+        Thread.startVirtualThread(
+                () -> {
+                    try {
+                        Peer worker = bound.call(ask, region);
+                        worker.run(() -> exchange(worker.socket(), input, result));
+                        var _ =
+                                result.whenComplete(
+                                        (_, _) -> worker.close(Splice.GOING_AWAY, "done"));
+                    } catch (RuntimeException unreachable) {
+                        result.completeExceptionally(unreachable);
+                    }
+                });
+        return result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static void exchange(WebSocket socket, byte[] input, CompletableFuture<String> result) {
+        if (socket.isClosed()) {
+            return;
+        }
+        Buffer output = Buffer.buffer();
+        socket.binaryMessageHandler(
+                message -> {
+                    if (message.length() > 0 && output.length() < MAX_OUTPUT_BYTES) {
+                        output.appendBuffer(message, 1, message.length() - 1);
+                    }
+                });
+        socket.textMessageHandler(
+                text -> {
+                    switch (StreamControl.decode(text)) {
+                        case StreamControl.Exit(int code) when code == 0 ->
+                                result.complete(output.toString());
+                        case StreamControl.Exit(int code) ->
+                                result.completeExceptionally(
+                                        new IOException("exit status " + code));
+                        case StreamControl.Failure(String message) ->
+                                result.completeExceptionally(new IOException(message));
+                        case null, default -> {}
+                    }
+                });
+        socket.exceptionHandler(result::completeExceptionally);
+        socket.endHandler(
+                _ ->
+                        result.completeExceptionally(
+                                new IOException("The worker has closed the stream.")));
+        socket.resume();
+        for (int at = 0; at < input.length; at += Channel.LARGEST_PART_BYTES) {
+            socket.writeBinaryMessage(
+                    Buffer.buffer(
+                            Channel.STDIN.message(
+                                    input,
+                                    at,
+                                    Math.min(Channel.LARGEST_PART_BYTES, input.length - at))));
+        }
+        socket.writeTextMessage(new StreamControl.StdinClosed().encode());
+    }
+}

@@ -1,0 +1,261 @@
+package io.gantry.control.services.cloudformation.types.database;
+
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.services.cloudformation.resource.Properties;
+import io.gantry.control.services.cloudformation.resource.ResourceContext;
+import io.gantry.control.services.cloudformation.resource.ResourceException;
+import io.gantry.control.services.cloudformation.resource.ResourceHandler;
+import io.gantry.control.services.cloudformation.template.BoundTemplate;
+import io.gantry.control.services.rds.core.RdsState;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.rds.model.RdsRequest;
+import software.amazon.awssdk.services.secretsmanager.model.DescribeSecretRequest;
+import software.amazon.awssdk.services.secretsmanager.model.DescribeSecretResponse;
+import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueRequest;
+import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueResponse;
+import software.amazon.awssdk.services.secretsmanager.model.PutSecretValueRequest;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** DB instances and clusters, and the attachment of a secret to one. */
+public final class RdsTypes {
+    private static final Calls INSTANCE =
+            new Calls(
+                    RdsRequest.class,
+                    "DbInstance",
+                    "DBInstanceIdentifier",
+                    RdsState.INSTANCE_TYPE,
+                    "DBInstanceNotFound");
+    private static final Calls CLUSTER =
+            new Calls(
+                    RdsRequest.class,
+                    "DbCluster",
+                    "DBClusterIdentifier",
+                    RdsState.CLUSTER_TYPE,
+                    "DBClusterNotFoundFault");
+    private static final String LOGS = "EnableCloudwatchLogsExports";
+    private static final String SECRET_ARN = "MasterUserSecret.SecretArn";
+    private static final Map<String, Object> DEFAULTS =
+            Map.of(
+                    "DeletionProtection",
+                    false,
+                    "MultiAZ",
+                    false,
+                    "PubliclyAccessible",
+                    false,
+                    "CopyTagsToSnapshot",
+                    false,
+                    "ManageMasterUserPassword",
+                    false,
+                    "DBParameterGroupName",
+                    "",
+                    "DBClusterParameterGroupName",
+                    "",
+                    "OptionGroupName",
+                    "",
+                    "VpcSecurityGroupIds",
+                    List.of());
+
+    private RdsTypes() {}
+
+    public static List<ResourceHandler> all() {
+        var ofInstance =
+                Stream.of(
+                                "Endpoint.Address",
+                                "Endpoint.Port",
+                                "DBInstanceArn",
+                                "DbiResourceId",
+                                "DBInstanceStatus",
+                                "InstanceCreateTime",
+                                SECRET_ARN)
+                        .collect(Collectors.toMap(name -> name, name -> name));
+        return List.of(
+                database(
+                                "AWS::RDS::DBInstance",
+                                INSTANCE,
+                                "DBSnapshotIdentifier",
+                                "Restore%sFromDbSnapshot",
+                                ofInstance)
+                        .properties("VPCSecurityGroups")
+                        .notReplacedBy("Port")
+                        .withoutEffect(
+                                "AllowMajorVersionUpgrade",
+                                "ApplyImmediately",
+                                "CertificateRotationRestart",
+                                "UseDefaultProcessorFeatures")
+                        .build(),
+                database(
+                                "AWS::RDS::DBCluster",
+                                CLUSTER,
+                                "SnapshotIdentifier",
+                                "Restore%sFromSnapshot",
+                                Map.of(
+                                        "Endpoint.Address",
+                                        "Endpoint",
+                                        "Endpoint.Port",
+                                        "Port",
+                                        "ReadEndpoint.Address",
+                                        "ReaderEndpoint",
+                                        "DBClusterArn",
+                                        "DBClusterArn",
+                                        "DBClusterResourceId",
+                                        "DbClusterResourceId",
+                                        SECRET_ARN,
+                                        SECRET_ARN))
+                        .replacedBy("MasterUsername")
+                        .withoutEffect("DBInstanceParameterGroupName", "PerformanceInsightsEnabled")
+                        .build(),
+                ResourceHandler.of("AWS::SecretsManager::SecretTargetAttachment")
+                        .properties("SecretId", "TargetId", "TargetType")
+                        .create(
+                                context ->
+                                        context.identifiedBy(
+                                                "Id",
+                                                context.call(
+                                                                context.request(
+                                                                        DescribeSecretRequest
+                                                                                .builder()),
+                                                                DescribeSecretResponse.class)
+                                                        .arn()))
+                        .configure(RdsTypes::attach)
+                        .build());
+    }
+
+    private static ResourceHandler.Builder database(
+            String type,
+            Calls calls,
+            String snapshot,
+            String restore,
+            Map<String, String> attributes) {
+        Predicate<ResourceContext> restores =
+                context -> !context.properties().text(snapshot, "").isEmpty();
+        return calls.serverType(type)
+                .lowerCaseName(calls.nameMember(), 63)
+                .properties(snapshot, "DeleteAutomatedBackups")
+                .replacedBy(snapshot, "Engine")
+                .attributes(attributes.keySet().toArray(String[]::new))
+                .normalize(
+                        properties ->
+                                properties.renamed("VPCSecurityGroups", "VpcSecurityGroupIds"))
+                .create(
+                        context ->
+                                calls.create(
+                                        context,
+                                        restores.test(context) ? restore : "Create%s",
+                                        context.properties()))
+                .configure(
+                        context -> {
+                            if (context.isUpdate() || restores.test(context)) {
+                                modify(context, calls);
+                            }
+                            calls.updateTags(context);
+                            Calls.setAttributes(context, calls.describe(context), attributes);
+                        })
+                .stable(
+                        context -> {
+                            SdkPojo described = calls.describe(context);
+                            Calls.setAttributes(context, described, attributes);
+                            return Calls.isAvailable(described);
+                        })
+                .delete(context -> delete(context, calls), calls.notFound());
+    }
+
+    private static void modify(ResourceContext context, Calls calls) {
+        Properties changes = context.changes(DEFAULTS);
+        // A rollback cannot shrink a volume.
+        if (changes.integer("AllocatedStorage") instanceof Integer wanted
+                && RequestMembers.valueOf(calls.describe(context), "AllocatedStorage")
+                        instanceof Integer size
+                && wanted < size) {
+            changes = changes.without("AllocatedStorage");
+        }
+        List<String> logs = context.properties().texts(LOGS);
+        calls.call(
+                context,
+                "Modify%s",
+                (calls.equals(INSTANCE) ? changes.renamed("Port", "DBPortNumber") : changes)
+                        .with(
+                                "CloudwatchLogsExportConfiguration",
+                                Map.of(
+                                        "EnableLogTypes",
+                                        logs,
+                                        "DisableLogTypes",
+                                        context.previous().texts(LOGS).stream()
+                                                .filter(log -> !logs.contains(log))
+                                                .toList())));
+    }
+
+    private static void delete(ResourceContext context, Calls calls) {
+        if (RequestMembers.text(calls.describe(context), "DBInstanceStatus", "Status")
+                .equals("deleting")) {
+            return;
+        }
+        boolean snapshots =
+                context.keepsSnapshot()
+                        && (calls.equals(CLUSTER)
+                                || !context.properties().has(CLUSTER.nameMember()));
+        Properties members =
+                context.properties()
+                        .only("DeleteAutomatedBackups")
+                        .with("SkipFinalSnapshot", !snapshots);
+        calls.call(
+                context,
+                "Delete%s",
+                snapshots
+                        ? members.with(
+                                "FinalDBSnapshotIdentifier",
+                                context.generatedName(200) + "-snapshot")
+                        : members);
+    }
+
+    /** Adds to the secret what a client needs to connect. */
+    private static void attach(ResourceContext context) {
+        String type = context.properties().required("TargetType");
+        if (!BoundTemplate.hasSnapshots(type)) {
+            throw new ResourceException(
+                    "TargetType must be AWS::RDS::DBInstance or AWS::RDS::DBCluster.");
+        }
+        Calls calls = type.endsWith("Cluster") ? CLUSTER : INSTANCE;
+        SdkPojo target = calls.describe(context, context.properties().required("TargetId"));
+        ObjectNode value;
+        try {
+            value =
+                    JsonMapper.shared()
+                            .readValue(
+                                    Objects.toString(
+                                            context.call(
+                                                            GetSecretValueRequest.builder()
+                                                                    .secretId(context.id()),
+                                                            GetSecretValueResponse.class)
+                                                    .secretString(),
+                                            ""),
+                                    ObjectNode.class);
+        } catch (JacksonException quotesTheSecret) {
+            throw new ResourceException("The secret must be a JSON object.");
+        }
+        value.put(
+                        "engine",
+                        RequestMembers.text(target, "Engine")
+                                .replace("aurora-", "")
+                                .replace("postgresql", "postgres"))
+                .put("host", RequestMembers.text(target, "Endpoint.Address", "Endpoint"))
+                .put(
+                        calls.nameMember().replace("DB", "db"),
+                        RequestMembers.text(target, calls.nameMember()));
+        RequestMembers.values(target, calls.equals(CLUSTER) ? "Port" : "Endpoint.Port")
+                .forEach(port -> value.put("port", (Integer) port));
+        RequestMembers.texts(target, "DBName", "DatabaseName")
+                .forEach(name -> value.put("dbname", name));
+        context.call(
+                PutSecretValueRequest.builder()
+                        .secretId(context.id())
+                        .secretString(value.toString()));
+    }
+}

@@ -1,0 +1,143 @@
+package io.gantry.control.services.elasticache.api;
+
+import static io.gantry.control.services.elasticache.api.CacheResources.CLUSTERS;
+import static io.gantry.control.services.elasticache.api.CacheResources.GROUPS;
+import static io.gantry.control.services.elasticache.api.CacheResources.PARAMETER_GROUPS;
+import static io.gantry.control.services.elasticache.api.CacheResources.SUBNET_GROUPS;
+import static io.gantry.control.services.engines.api.RowKind.INVALID;
+
+import io.gantry.common.wire.Api;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.services.engines.api.ServerRequests;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.elasticache.model.AddTagsToResourceRequest;
+import software.amazon.awssdk.services.elasticache.model.CreateCacheClusterRequest;
+import software.amazon.awssdk.services.elasticache.model.CreateCacheParameterGroupRequest;
+import software.amazon.awssdk.services.elasticache.model.CreateCacheSubnetGroupRequest;
+import software.amazon.awssdk.services.elasticache.model.CreateReplicationGroupRequest;
+import software.amazon.awssdk.services.elasticache.model.DeleteCacheClusterRequest;
+import software.amazon.awssdk.services.elasticache.model.DeleteCacheParameterGroupRequest;
+import software.amazon.awssdk.services.elasticache.model.DeleteCacheSubnetGroupRequest;
+import software.amazon.awssdk.services.elasticache.model.DeleteReplicationGroupRequest;
+import software.amazon.awssdk.services.elasticache.model.DescribeCacheClustersRequest;
+import software.amazon.awssdk.services.elasticache.model.DescribeCacheParameterGroupsRequest;
+import software.amazon.awssdk.services.elasticache.model.DescribeCacheParametersRequest;
+import software.amazon.awssdk.services.elasticache.model.DescribeCacheSubnetGroupsRequest;
+import software.amazon.awssdk.services.elasticache.model.DescribeReplicationGroupsRequest;
+import software.amazon.awssdk.services.elasticache.model.ListTagsForResourceRequest;
+import software.amazon.awssdk.services.elasticache.model.ModifyCacheClusterRequest;
+import software.amazon.awssdk.services.elasticache.model.ModifyCacheParameterGroupRequest;
+import software.amazon.awssdk.services.elasticache.model.ModifyCacheSubnetGroupRequest;
+import software.amazon.awssdk.services.elasticache.model.ModifyReplicationGroupRequest;
+import software.amazon.awssdk.services.elasticache.model.RebootCacheClusterRequest;
+import software.amazon.awssdk.services.elasticache.model.RemoveTagsFromResourceRequest;
+import software.amazon.awssdk.services.elasticache.model.ResetCacheParameterGroupRequest;
+
+/** Declares the operations of ElastiCache. */
+public final class CacheOperations {
+    private CacheOperations() {}
+
+    public static ServiceApi declare(NodeContext node, @Nullable String dnsDomain) {
+        var service =
+                ServiceApi.regional(
+                                node,
+                                Api.query(
+                                        "elasticache",
+                                        "2015-02-02",
+                                        "http://elasticache.amazonaws.com/doc/2015-02-02/"))
+                        .rejectsWith(INVALID);
+        clusters(service, new CacheApi(CLUSTERS, dnsDomain));
+        groups(service, new CacheApi(GROUPS, dnsDomain));
+        SUBNET_GROUPS.declare(
+                service,
+                CreateCacheSubnetGroupRequest.class,
+                DescribeCacheSubnetGroupsRequest.class,
+                ModifyCacheSubnetGroupRequest.class,
+                DeleteCacheSubnetGroupRequest.class);
+        PARAMETER_GROUPS.declareGroups(
+                service,
+                CreateCacheParameterGroupRequest.class,
+                DescribeCacheParameterGroupsRequest.class,
+                DeleteCacheParameterGroupRequest.class);
+        PARAMETER_GROUPS.declareParameters(
+                service,
+                DescribeCacheParametersRequest.class,
+                ModifyCacheParameterGroupRequest.class,
+                ResetCacheParameterGroupRequest.class);
+        service.tagOperations(
+                AddTagsToResourceRequest.class,
+                RemoveTagsFromResourceRequest.class,
+                ListTagsForResourceRequest.class,
+                CLUSTERS.resource(),
+                GROUPS.resource(),
+                SUBNET_GROUPS.kind().resource(),
+                PARAMETER_GROUPS.kind().resource());
+        return service;
+    }
+
+    private static void clusters(ServiceApi service, CacheApi api) {
+        var cluster = CLUSTERS.resource();
+        configures(
+                service.write(CreateCacheClusterRequest.class, api::create)
+                        .creates(cluster)
+                        .rejects("ReplicationGroupId"),
+                "NumCacheNodes=1 NetworkType=ipv4");
+        configures(
+                service.write(ModifyCacheClusterRequest.class, api::modify).on(cluster),
+                "NumCacheNodes=1");
+        service.read(
+                        DescribeCacheClustersRequest.class,
+                        (context, request) ->
+                                CLUSTERS.describe(
+                                        context,
+                                        request,
+                                        row ->
+                                                row.model().group() == null
+                                                        || !Boolean.TRUE.equals(
+                                                                request
+                                                                        .showCacheClustersNotInReplicationGroups()),
+                                        row -> CacheViews.of(context.scope(), row)))
+                .on(cluster)
+                .withoutEffect("ShowCacheNodeInfo");
+        service.write(RebootCacheClusterRequest.class, api::reboot).on(cluster);
+        service.write(DeleteCacheClusterRequest.class, api::delete)
+                .on(cluster)
+                .rejects("FinalSnapshotIdentifier");
+    }
+
+    private static void groups(ServiceApi service, CacheApi api) {
+        var group = GROUPS.resource();
+        String modes = "ClusterMode=disabled TransitEncryptionMode=required";
+        configures(
+                service.write(CreateReplicationGroupRequest.class, api::create).creates(group),
+                modes
+                        + " NumCacheClusters=1 NumNodeGroups=1 ReplicasPerNodeGroup=0 NetworkType=ipv4");
+        configures(
+                service.write(ModifyReplicationGroupRequest.class, api::modify).on(group), modes);
+        service.read(
+                        DescribeReplicationGroupsRequest.class,
+                        (context, request) ->
+                                GROUPS.describe(
+                                        context,
+                                        request,
+                                        _ -> true,
+                                        row -> CacheViews.of(context.scope(), row)))
+                .on(group);
+        service.write(DeleteReplicationGroupRequest.class, api::delete)
+                .on(group)
+                .rejects("FinalSnapshotIdentifier", "RetainPrimaryCluster");
+    }
+
+    /**
+     * Takes the members that can have only one value, as {@code NAME=VALUE} with spaces between.
+     */
+    private static void configures(Operation<?> operation, String fixed) {
+        operation.otherMembers(CacheApi.MEMBERS).sensitive("AuthToken");
+        for (String each : (fixed + " IpDiscovery=ipv4 SnapshotRetentionLimit=0").split(" ", -1)) {
+            String[] parts = each.split("=", 2);
+            ServerRequests.only(operation, parts[0], parts[1]);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.gantry.control.services.engines.core;
+
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.Schema;
+import io.gantry.control.kernel.state.Tx;
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.ec2.core.DefaultVpc;
+import io.gantry.control.services.ec2.core.Ec2State;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Declares the rows that RDS and ElastiCache share. Their APIs replace the error codes with their
+ * own.
+ */
+public final class EngineState {
+    public static final int LEVEL = 3;
+    public static final String DUPLICATE = "AlreadyExists";
+
+    /** A DB or cache subnet group. */
+    public record SubnetGroup(String description, String vpcId, List<String> subnets) {}
+
+    /**
+     * A parameter group, or an option group, which has no values.
+     *
+     * @param methods the {@code ApplyMethod} of each value
+     */
+    public record ParameterGroup(
+            String family,
+            String description,
+            Map<String, String> values,
+            Map<String, String> methods) {
+        public ParameterGroup {
+            values = Collections.unmodifiableMap(new TreeMap<>(values));
+            methods = Collections.unmodifiableMap(new TreeMap<>(methods));
+        }
+    }
+
+    public static final ResourceType<Server> SERVERS =
+            ResourceType.of("engines.servers", Server.class, "The server", DUPLICATE).build();
+    public static final ResourceType<SubnetGroup> SUBNET_GROUPS =
+            ResourceType.of(
+                            "engines.subnetGroups",
+                            SubnetGroup.class,
+                            "The subnet group",
+                            DUPLICATE)
+                    .quota(500, "QuotaExceeded")
+                    .build();
+    public static final ResourceType<ParameterGroup> PARAMETER_GROUPS =
+            ResourceType.of("engines.parameterGroups", ParameterGroup.class, "The group", DUPLICATE)
+                    .quota(500, "QuotaExceeded")
+                    .build();
+
+    private EngineState() {}
+
+    public static void declare(Schema.Builder schema) {
+        SERVERS.declare(schema);
+        SUBNET_GROUPS.declare(schema);
+        PARAMETER_GROUPS.declare(schema);
+        schema.onRestore(EngineState::distrustStandbys);
+    }
+
+    /** A standby may have fallen behind since the backup was made. */
+    private static void distrustStandbys(Tx tx) {
+        for (Resource<Server> row : SERVERS.list(tx, "").toList()) {
+            Server server = row.model();
+            if (server.roles().replication() == Roles.Replication.IN_SYNC) {
+                SERVERS.put(
+                        tx,
+                        row.withModel(
+                                server.with(server.roles().with(Roles.Replication.CATCHING_UP))));
+            }
+        }
+    }
+
+    /** The values of a group; a default group has none. */
+    public static Map<String, String> parameters(View view, String groupId) {
+        Resource<ParameterGroup> group = PARAMETER_GROUPS.find(view, groupId);
+        return group == null ? Map.of() : group.model().values();
+    }
+
+    /** A subnet group; the one named {@code default} has the subnets of the default VPC. */
+    public static SubnetGroup subnetGroup(View view, String id) {
+        Resource<SubnetGroup> stored = SUBNET_GROUPS.find(view, id);
+        if (stored != null) {
+            return stored.model();
+        }
+        String vpc = DefaultVpc.id(view);
+        return new SubnetGroup(
+                "default",
+                vpc,
+                Ec2State.inVpc(DefaultVpc.include(view), Ec2State.SUBNETS, vpc)
+                        .filter(row -> Boolean.TRUE.equals(row.model().defaultForAz()))
+                        .map(Resource::id)
+                        .toList());
+    }
+}

@@ -1,0 +1,110 @@
+package io.gantry.control.services.engines.core;
+
+import io.gantry.control.services.engines.core.Roles.Replication;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the roles of a server's members. Synchronous replication is the fence: a primary whose
+ * standby has left it acknowledges no commit.
+ */
+public final class Failover {
+    /** Longer than one probe may take, so that one slow answer decides nothing. */
+    static final long MAX_SILENCE_MILLIS = 6_000;
+
+    private static final Pattern STAMP = Pattern.compile("([0-9]{9})-([0-9]{15})-([0-9]{1,9})");
+
+    private Failover() {}
+
+    /**
+     * The roles after a round.
+     *
+     * @param forced whether a user has asked for a failover
+     * @param standbyLost whether the standby must be replaced
+     */
+    public static Roles next(
+            Server server,
+            Observation seen,
+            boolean wantsStandby,
+            boolean forced,
+            boolean standbyLost) {
+        Roles roles = server.roles();
+        Report primary = seen.primary();
+        Report standby = seen.standby();
+        // A primary that only the control plane cannot reach still serves.
+        boolean failed =
+                seen.downMillis() >= MAX_SILENCE_MILLIS
+                        && !standby.is("reaches_primary")
+                        && !seen.isFull();
+        if (roles.replication() == Replication.IN_SYNC
+                && standby.is("following")
+                && (forced || failed)) {
+            return roles.promoted();
+        }
+        if (!primary.is("ready")) {
+            return roles;
+        }
+        if (roles.replication() != Replication.ASYNCHRONOUS
+                && (!wantsStandby || seen.unreplicatedMillis() >= MAX_SILENCE_MILLIS)) {
+            return roles.with(Replication.ASYNCHRONOUS);
+        }
+        if (!primary.text("configured").equals(server.stamp())) {
+            return roles;
+        }
+        return switch (roles.replication()) {
+            case IN_SYNC -> roles;
+            // A standby that has this stamp no longer discards its data for a new copy.
+            case CATCHING_UP ->
+                    primary.is("synchronized")
+                                    && standby.is("following")
+                                    && standby.text("configured").equals(server.stamp())
+                            ? roles.with(Replication.IN_SYNC)
+                            : roles;
+            case ASYNCHRONOUS -> {
+                if (!wantsStandby) {
+                    yield roles.withStandby(0);
+                }
+                if (roles.standby() == 0 || standbyLost) {
+                    yield roles.withStandby(roles.lastMember() + 1);
+                }
+                yield primary.is("streaming") ? roles.with(Replication.CATCHING_UP) : roles;
+            }
+        };
+    }
+
+    /**
+     * Takes the roles from a member that was told more than a restored control plane remembers;
+     * null if there is none.
+     */
+    public static @Nullable Server adopt(Server server, Observation seen) {
+        String highest =
+                Collections.max(
+                        List.of(seen.primary().text("accepted"), seen.standby().text("accepted")));
+        Matcher stamp = STAMP.matcher(highest);
+        if (!stamp.matches() || highest.compareTo(server.stamp()) <= 0) {
+            return null;
+        }
+        Roles old = server.roles();
+        int primary = Integer.parseInt(stamp.group(3));
+        if (!old.members().contains(primary)) {
+            return null;
+        }
+        var roles =
+                new Roles(
+                        Integer.parseInt(stamp.group(1)),
+                        primary,
+                        primary == old.primary() ? old.standby() : old.primary(),
+                        old.lastMember(),
+                        Replication.ASYNCHRONOUS);
+        return new Server(
+                roles,
+                Long.parseLong(stamp.group(2)),
+                "",
+                true,
+                server.failovers(),
+                server.status());
+    }
+}

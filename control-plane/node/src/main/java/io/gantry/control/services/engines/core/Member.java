@@ -1,0 +1,107 @@
+package io.gantry.control.services.engines.core;
+
+import io.gantry.common.model.ManagedTasks;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ebs.core.EbsState;
+import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ec2.core.Ec2Ids;
+import io.gantry.control.services.ec2.core.TaskInterface;
+import io.gantry.control.services.ec2.core.TaskInterfaces;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
+import java.util.Comparator;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** One copy of a server's data in a state: its volume, service and task. */
+public record Member(State state, String serverId, int number) {
+    public ServiceKey key() {
+        return new ServiceKey(ManagedTasks.CLUSTER, serverId + '-' + number);
+    }
+
+    public String volumeId() {
+        return Ec2Ids.derive("vol", key().name());
+    }
+
+    public @Nullable EbsVolume volume() {
+        Resource<EbsVolume> row = EbsState.VOLUMES.find(state, volumeId());
+        return row == null ? null : row.model();
+    }
+
+    /** Null unless it is active. */
+    public @Nullable Service service() {
+        Service service = ClusterState.of(state).services().get(key());
+        return service != null && service.active() ? service : null;
+    }
+
+    /** The task that has not stopped, if any. */
+    public @Nullable Task task() {
+        return ClusterState.of(state).aliveOf(key()).findFirst().orElse(null);
+    }
+
+    public @Nullable TaskInterface networkInterface() {
+        Task task = task();
+        return task == null ? null : TaskInterfaces.of(state, task.id().toString());
+    }
+
+    public @Nullable String address() {
+        TaskInterface found = networkInterface();
+        return found == null ? null : found.privateIp();
+    }
+
+    /** The worker that has its data. */
+    public @Nullable Worker worker() {
+        EbsVolume volume = volume();
+        var copy = volume == null ? null : volume.copy();
+        return copy == null ? null : ClusterState.of(state).workers().get(copy.worker());
+    }
+
+    /** Whether its data is gone, or its worker has been lost since before a time. */
+    public boolean isLost(long beforeMillis) {
+        EbsVolume volume = volume();
+        Worker worker = worker();
+        if (volume == null || volume.data().status() == EbsVolume.Status.MISSING) {
+            return true;
+        }
+        return volume.copy() != null
+                && (worker == null
+                        || worker.status() == Worker.Status.INACTIVE
+                        || (worker.lost() && worker.lostAtMillis() <= beforeMillis));
+    }
+
+    /** Why it has no running task; null if nothing is known. */
+    public @Nullable String obstacle() {
+        Worker worker = worker();
+        Service service = service();
+        Task task = task();
+        if (worker != null && !worker.connected()) {
+            return "Its data is on the worker %s, which is not connected. If that does not return, restore a snapshot."
+                    .formatted(worker.id());
+        }
+        if (service == null || (task != null && task.last() == Task.Status.RUNNING)) {
+            return null;
+        }
+        Optional<String> unplaced =
+                service.events().stream()
+                        .max(Comparator.comparingLong(Service.Event::createdAtMillis))
+                        .map(Service.Event::message)
+                        .filter(
+                                message ->
+                                        message.contains("unable to place")
+                                                || message.contains("is waiting"));
+        return unplaced.or(
+                        () ->
+                                ClusterState.of(state)
+                                        .tasksOf(key())
+                                        .filter(each -> !each.alive())
+                                        .max(
+                                                Comparator.comparingLong(
+                                                        each -> each.times().createdAt()))
+                                        .map(Task::stoppedReason))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,38 @@
+package io.gantry.control.services.engines.core;
+
+import java.util.function.LongUnaryOperator;
+
+/**
+ * The reports of a server's members in one round.
+ *
+ * @param downMillis for how long the primary has not been ready
+ * @param unreplicatedMillis for how long the ready primary has had no standby that streams
+ */
+public record Observation(
+        Report primary, Report standby, long downMillis, long unreplicatedMillis) {
+    public static final Observation NONE = new Observation(Report.NONE, Report.NONE, 0, 0);
+
+    private static final long MIN_FREE_BYTES = 32L << 20;
+
+    /**
+     * Adds a round. A condition counts from the start of the first round that found it.
+     *
+     * @param tookMillis how long the round took
+     * @param pauseMillis the time between the last round and this one
+     */
+    public Observation next(Report ofPrimary, Report ofStandby, long tookMillis, long pauseMillis) {
+        boolean ready = ofPrimary.is("ready");
+        LongUnaryOperator longer =
+                before -> Math.max(1, tookMillis) + (before == 0 ? 0 : before + pauseMillis);
+        return new Observation(
+                ofPrimary,
+                ofStandby,
+                ready ? 0 : longer.applyAsLong(downMillis),
+                ready && !ofPrimary.is("streaming") ? longer.applyAsLong(unreplicatedMillis) : 0);
+    }
+
+    public boolean isFull() {
+        long free = primary.number("free_bytes");
+        return free >= 0 && free < MIN_FREE_BYTES;
+    }
+}

@@ -1,0 +1,89 @@
+package io.gantry.control.services.engines.core;
+
+import io.gantry.common.model.Resources;
+import io.gantry.control.services.ec2.core.Ec2Ids;
+import io.gantry.control.services.ec2.core.InstanceTypes;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The desired state of a server, which its service derives from its own rows.
+ *
+ * @param owner the reference of the row that cannot be deleted before the server
+ * @param logGroup where its output goes; null for none
+ * @param dimensions those of its metrics
+ */
+public record ServerSpec(
+        String id,
+        String owner,
+        Engine.Version version,
+        Intent intent,
+        Resources size,
+        Storage storage,
+        Network network,
+        Access access,
+        SortedMap<String, String> parameters,
+        Recovery recovery,
+        @Nullable String logGroup,
+        List<List<String>> dimensions) {
+    private static final int BURSTABLE_UNITS_PER_VCPU = 128;
+
+    /** Its volumes. A snapshot fills the first one. */
+    public record Storage(int sizeGib, boolean encrypted, @Nullable String snapshotId) {}
+
+    /** Where clients reach it. */
+    public record Network(
+            String vpcId,
+            List<String> subnets,
+            List<String> groups,
+            int port,
+            boolean isPublic,
+            List<String> names) {}
+
+    /** How clients log in. */
+    public record Access(
+            String username, String database, Passwords passwords, boolean requiresTls) {}
+
+    /** What happens when its worker is lost. */
+    public enum Recovery {
+        WAIT,
+        STANDBY,
+        START_EMPTY
+    }
+
+    /** What a class such as {@code db.t3.micro} reserves; null if there is none. */
+    public static @Nullable Resources sizeOf(String prefix, String instanceClass) {
+        var type =
+                instanceClass.startsWith(prefix)
+                        ? InstanceTypes.ALL.get(instanceClass.substring(prefix.length()))
+                        : null;
+        if (type == null) {
+            return null;
+        }
+        return type.name().matches("t[0-9].*")
+                ? new Resources(type.vcpus() * BURSTABLE_UNITS_PER_VCPU, type.memoryMib())
+                : type.size();
+    }
+
+    /** Changes whenever the server has something to do. */
+    public String fingerprint() {
+        return digest(
+                version,
+                intent.goal(),
+                intent.restarts(),
+                intent.failovers(),
+                size,
+                storage,
+                network,
+                access,
+                parameters,
+                recovery,
+                String.valueOf(logGroup));
+    }
+
+    public static String digest(Object... values) {
+        return Ec2Ids.derive("v", Arrays.toString(values));
+    }
+}

@@ -1,0 +1,117 @@
+package io.gantry.control.services.engines.core;
+
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ec2.core.Ec2Ids;
+import io.gantry.control.services.elb.core.BalancerNodes;
+import io.gantry.control.services.elb.core.ElbState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A server's spec together with its rows in one state. */
+public record ServerView(State state, ServerSpec spec) {
+    public static final String AVAILABLE = "available";
+    public static final String STOPPED = "stopped";
+
+    /** Null before the leader has seen the spec, and after the deletion. */
+    public @Nullable Resource<Server> row() {
+        return EngineState.SERVERS.find(state, spec.id());
+    }
+
+    public Server server() {
+        Resource<Server> row = row();
+        return row != null
+                ? row.model()
+                : new Server(
+                        Roles.FIRST,
+                        0,
+                        "",
+                        spec.storage().snapshotId() != null,
+                        0,
+                        Server.Status.NEW);
+    }
+
+    public Member member(int number) {
+        return new Member(state, spec.id(), number);
+    }
+
+    public Member primary() {
+        return member(server().roles().primary());
+    }
+
+    /** Without a standby, a member that has nothing. */
+    public Member standby() {
+        return member(server().roles().standby());
+    }
+
+    /** Whether the server has reached its spec. */
+    public boolean isApplied() {
+        return server().status().applied().equals(spec.fingerprint());
+    }
+
+    /** The status as the APIs of AWS name it. */
+    public String status() {
+        Intent intent = spec.intent();
+        String fault = server().status().fault();
+        if (intent.goal() != Intent.Goal.RUNNING) {
+            return isApplied() && !intent.deleting() ? STOPPED : intent.activity();
+        }
+        if (fault != null) {
+            return fault;
+        }
+        if (isApplied()) {
+            return AVAILABLE;
+        }
+        // A change of its groups leaves the intent as it was.
+        return intent.equals(Intent.CREATE)
+                        && server().initialized()
+                        && !server().status().applied().isEmpty()
+                ? "modifying"
+                : intent.activity();
+    }
+
+    /** What clients connect to; null until a public server has its address. */
+    public @Nullable String host(boolean hasDomain) {
+        return spec.network().isPublic() && !hasDomain
+                ? publicAddress()
+                : spec.network().names().getFirst();
+    }
+
+    /** The names and addresses in its certificate. */
+    public List<String> hosts() {
+        var hosts = new ArrayList<>(spec.network().names());
+        String address = publicAddress();
+        if (address != null) {
+            hosts.add(address);
+        }
+        return hosts;
+    }
+
+    /** The group that lets its members and its balancer reach each other. */
+    public String ownGroup() {
+        return Ec2Ids.derive("sg", spec.id());
+    }
+
+    public List<String> groups() {
+        return Stream.concat(Stream.of(ownGroup()), spec.network().groups().stream()).toList();
+    }
+
+    /** Clients get no address while the server could still be initialized again. */
+    public @Nullable String address() {
+        return server().initialized() ? primary().address() : null;
+    }
+
+    /** The address of its load balancer; null without one. */
+    public @Nullable String publicAddress() {
+        var balancer = ElbState.BALANCERS.findByName(state, spec.id());
+        return balancer == null
+                ? null
+                : BalancerNodes.placements(state)
+                        .filter(each -> each.balancerArn().equals(balancer.id()))
+                        .map(each -> each.address())
+                        .findFirst()
+                        .orElse(null);
+    }
+}

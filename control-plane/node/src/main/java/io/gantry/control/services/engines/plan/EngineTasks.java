@@ -1,0 +1,186 @@
+package io.gantry.control.services.engines.plan;
+
+import io.gantry.common.model.ManagedTasks;
+import io.gantry.common.model.VpcNetwork;
+import io.gantry.control.aws.SdkTags;
+import io.gantry.control.services.ecs.core.state.GantryTag;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.engines.core.Engine;
+import io.gantry.control.services.engines.core.Member;
+import io.gantry.control.services.engines.core.ServerSpec;
+import io.gantry.control.services.engines.core.ServerView;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
+import software.amazon.awssdk.services.ecs.model.KeyValuePair;
+import software.amazon.awssdk.services.ecs.model.MountPoint;
+import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
+import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
+import software.amazon.awssdk.services.ecs.model.ServiceVolumeConfiguration;
+import software.amazon.awssdk.services.ecs.model.SystemControl;
+import software.amazon.awssdk.services.ecs.model.Tag;
+import software.amazon.awssdk.services.ecs.model.Volume;
+
+/** Describes the task definition and the services of a server. */
+final class EngineTasks {
+    private static final String VOLUME = "data";
+    private static final String DIGEST_LABEL = "gantry.settings";
+    private static final int STOP_SECONDS = 600;
+
+    private EngineTasks() {}
+
+    /**
+     * Whether a definition has a spec's settings. A new script or image takes effect with the next
+     * reboot.
+     */
+    static boolean matches(@Nullable TaskDefinitionRow row, ServerSpec spec) {
+        return row != null
+                && digest(spec)
+                        .equals(
+                                row.definition()
+                                        .containerDefinitions()
+                                        .getFirst()
+                                        .dockerLabels()
+                                        .get(DIGEST_LABEL));
+    }
+
+    private static String digest(ServerSpec spec) {
+        return ServerSpec.digest(
+                spec.size().cpuUnits(),
+                spec.size().memoryMib(),
+                spec.intent().restarts(),
+                String.valueOf(spec.logGroup()));
+    }
+
+    /**
+     * Takes the operator's image, if there is one. There is no health check, which could interrupt
+     * a crash recovery.
+     */
+    static RegisterTaskDefinitionRequest definition(
+            ServerSpec spec, @Nullable String image, String region) {
+        Engine engine = spec.version().engine();
+        var variables =
+                new TreeMap<>(
+                        Map.of(
+                                "GANTRY_SCRIPT",
+                                EngineFiles.script(engine),
+                                "GANTRY_ENGINE",
+                                engine.id(),
+                                "GANTRY_SERVER",
+                                spec.id()));
+        if (image == null) {
+            variables.put(ManagedTasks.LOCAL_IMAGE, spec.version().localImage());
+        }
+        var container =
+                ContainerDefinition.builder()
+                        .name(engine.id())
+                        .image(image == null ? spec.version().officialImage() : image)
+                        .versionConsistency("disabled")
+                        .user(engine == Engine.POSTGRES ? "0" : "999:999")
+                        .entryPoint(DesiredState.command())
+                        .command("supervise")
+                        .environment(
+                                variables.entrySet().stream()
+                                        .map(
+                                                each ->
+                                                        KeyValuePair.builder()
+                                                                .name(each.getKey())
+                                                                .value(each.getValue())
+                                                                .build())
+                                        .toList())
+                        .dockerLabels(Map.of(DIGEST_LABEL, digest(spec)))
+                        .cpu(spec.size().cpuUnits())
+                        .linuxParameters(
+                                linux -> linux.sharedMemorySize(spec.size().memoryMib() / 2))
+                        .systemControls(
+                                SystemControl.builder()
+                                        .namespace("net.ipv4.tcp_keepalive_time")
+                                        .value("120")
+                                        .build())
+                        .mountPoints(
+                                MountPoint.builder()
+                                        .sourceVolume(VOLUME)
+                                        .containerPath("/data")
+                                        .build())
+                        .restartPolicy(policy -> policy.enabled(true).restartAttemptPeriod(60))
+                        .stopTimeout(STOP_SECONDS);
+        String group = spec.logGroup();
+        if (group != null) {
+            container.logConfiguration(
+                    logs ->
+                            logs.logDriver("awslogs")
+                                    .options(
+                                            Map.of(
+                                                    "awslogs-group",
+                                                    group,
+                                                    "awslogs-region",
+                                                    region,
+                                                    "awslogs-create-group",
+                                                    "true",
+                                                    "awslogs-stream-prefix",
+                                                    spec.id(),
+                                                    "mode",
+                                                    "non-blocking")));
+        }
+        return RegisterTaskDefinitionRequest.builder()
+                .family(spec.id())
+                .networkMode("awsvpc")
+                .memory(Integer.toString(spec.size().memoryMib()))
+                .containerDefinitions(container.build())
+                .volumes(Volume.builder().name(VOLUME).configuredAtLaunch(true).build())
+                .build();
+    }
+
+    /**
+     * The task starts without the user's security groups, so that a change of them needs no new
+     * task.
+     */
+    static CreateServiceRequest service(ServerView view, Member member) {
+        Worker avoided =
+                member.number() == view.server().roles().primary() ? null : view.primary().worker();
+        String constraint =
+                "attribute:%s == enforced".formatted(VpcNetwork.MODE_ATTRIBUTE)
+                        + (avoided == null ? "" : " and ec2InstanceId != " + avoided.instanceId());
+        return CreateServiceRequest.builder()
+                .placementConstraints(
+                        PlacementConstraint.builder()
+                                .type("memberOf")
+                                .expression(constraint)
+                                .build())
+                .networkConfiguration(
+                        network ->
+                                network.awsvpcConfiguration(
+                                        vpc ->
+                                                vpc.subnets(view.spec().network().subnets())
+                                                        .securityGroups(view.ownGroup())
+                                                        .assignPublicIp("DISABLED")))
+                .volumeConfigurations(
+                        ServiceVolumeConfiguration.builder()
+                                .name(VOLUME)
+                                .managedEBSVolume(
+                                        volume ->
+                                                volume.roleArn("AWSServiceRoleForRDS")
+                                                        .encrypted(
+                                                                view.spec().storage().encrypted()))
+                                .build())
+                .build();
+    }
+
+    /** Its task has no lease, and is not preempted. */
+    static List<Tag> tags(Member member) {
+        return SdkTags.of(
+                new TreeMap<>(
+                        Map.of(
+                                GantryTag.VOLUME.key(),
+                                member.volumeId(),
+                                GantryTag.FENCING.key(),
+                                "off",
+                                GantryTag.PRIORITY.key(),
+                                "100")),
+                Tag::builder);
+    }
+}

@@ -1,0 +1,298 @@
+package io.gantry.control.services.engines.plan;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.model.ManagedTasks;
+import io.gantry.control.kernel.resource.Managed;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands.PutResource;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ebs.core.EbsState;
+import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ebs.core.SnapshotPlan;
+import io.gantry.control.services.ebs.core.Snapshots;
+import io.gantry.control.services.ebs.core.Volumes;
+import io.gantry.control.services.ec2.core.Ec2Change;
+import io.gantry.control.services.ec2.core.Ec2Ids;
+import io.gantry.control.services.ec2.core.Ec2State;
+import io.gantry.control.services.ec2.core.TaskInterface;
+import io.gantry.control.services.ec2.core.TaskInterfaces;
+import io.gantry.control.services.ec2.core.VpcRows;
+import io.gantry.control.services.ecs.api.service.ManagedServices;
+import io.gantry.control.services.ecs.core.command.DefinitionCommand;
+import io.gantry.control.services.ecs.core.command.ServiceCommand;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import io.gantry.control.services.engines.core.EngineState;
+import io.gantry.control.services.engines.core.Intent;
+import io.gantry.control.services.engines.core.Member;
+import io.gantry.control.services.engines.core.ServerSpec;
+import io.gantry.control.services.engines.core.ServerView;
+import io.gantry.control.services.route53.core.ServiceName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ec2.model.SecurityGroupRule;
+
+/**
+ * Plans the changes that give a server its security group, services, volumes and names, or remove
+ * them.
+ */
+public final class Provisioning {
+    private final ServerView view;
+    private final ServerSpec spec;
+    private final State state;
+    private final ClusterState ecs;
+    private final List<Command> commands = new ArrayList<>();
+
+    private Provisioning(ServerView view) {
+        this.view = view;
+        spec = view.spec();
+        state = view.state();
+        ecs = ClusterState.of(state);
+    }
+
+    /**
+     * The steps that can be taken now, in any order.
+     *
+     * @param image the operator's, if any
+     * @param deployment a number for a new deployment
+     */
+    public static List<Step> steps(
+            ServerView view, @Nullable String image, LongSupplier deployment) {
+        if (view.row() == null) {
+            return List.of();
+        }
+        var plan = new Provisioning(view);
+        Step balancer = PublicEndpoint.next(view);
+        if (view.spec().intent().goal() == Intent.Goal.DELETED) {
+            plan.remove(balancer == null);
+        } else {
+            plan.provide(image, deployment);
+        }
+        var steps = new ArrayList<Step>(plan.commands.stream().map(Step.Commit::new).toList());
+        if (balancer != null && plan.hasGroup()) {
+            steps.add(balancer);
+        }
+        return steps;
+    }
+
+    /** Whether the primary runs as its spec says, and clients can reach it. */
+    static boolean isComplete(ServerView view) {
+        var plan = new Provisioning(view);
+        Task task = view.primary().task();
+        EbsVolume volume = view.primary().volume();
+        plan.name();
+        plan.secure(view.primary());
+        return plan.commands.isEmpty()
+                && task != null
+                && task.wanted()
+                && EngineTasks.matches(
+                        plan.ecs.taskDefinitions().get(task.taskDefinition()), view.spec())
+                && volume != null
+                && volume.data().sizeGib() >= view.spec().storage().sizeGib()
+                && PublicEndpoint.isComplete(view);
+    }
+
+    private boolean hasGroup() {
+        return Ec2State.GROUPS.find(state, view.ownGroup()) != null;
+    }
+
+    private List<TaskDefinitionRow> definitions() {
+        return ecs.revisionsOf(ManagedTasks.PREFIX + spec.id()).stream()
+                .filter(TaskDefinitionRow::active)
+                .toList();
+    }
+
+    private void provide(@Nullable String image, LongSupplier deployment) {
+        if (ecs.clusters().get(ManagedTasks.CLUSTER) == null) {
+            commands.add(ManagedServices.createCluster());
+        }
+        if (!hasGroup()) {
+            changeEc2(
+                    groupRows().stream()
+                            .map(row -> new PutResource(row.withTags(Managed.TAGS)))
+                            .toList());
+        }
+        List<TaskDefinitionRow> definitions = definitions();
+        TaskDefinitionRow current =
+                definitions.stream()
+                        .filter(row -> EngineTasks.matches(row, spec))
+                        .findFirst()
+                        .orElse(null);
+        if (current == null) {
+            commands.add(
+                    ManagedServices.register(
+                            EngineTasks.definition(
+                                    spec, image, Check.present(state.realm(), "realm").region())));
+        }
+        List<Integer> members = view.server().roles().members();
+        if (current != null && commands.isEmpty()) {
+            members.forEach(number -> run(view.member(number), current.key(), deployment));
+            if (view.isApplied()) {
+                definitions.stream()
+                        .filter(row -> !row.key().equals(current.key()))
+                        .forEach(this::delete);
+            }
+        }
+        name();
+        allMembers().filter(member -> !members.contains(member.number())).forEach(this::retire);
+    }
+
+    private Stream<Member> allMembers() {
+        return IntStream.rangeClosed(1, view.server().roles().lastMember()).mapToObj(view::member);
+    }
+
+    private List<Resource<?>> groupRows() {
+        String id = view.ownGroup();
+        var rule =
+                SecurityGroupRule.builder()
+                        .groupId(id)
+                        .ipProtocol("-1")
+                        .fromPort(-1)
+                        .toPort(-1)
+                        .referencedGroupInfo(peer -> peer.groupId(id));
+        return List.of(
+                VpcRows.group(id, spec.network().vpcId(), spec.id(), "Managed by Gantry"),
+                VpcRows.rule(Ec2Ids.derive("sgr", id + "/in"), rule.isEgress(false).build()),
+                VpcRows.rule(Ec2Ids.derive("sgr", id + "/out"), rule.isEgress(true).build()));
+    }
+
+    private void changeEc2(List<? extends Command> writes) {
+        commands.add(
+                new Ec2Change(
+                        Ec2Change.revisionOf(state), Command.Atomic.of(writes).steps(), List.of()));
+    }
+
+    private void run(Member member, TaskDefinitionKey definition, LongSupplier deployment) {
+        Service service = member.service();
+        EbsVolume volume = member.volume();
+        int count = spec.intent().goal() == Intent.Goal.RUNNING ? 1 : 0;
+        var wanted = ManagedServices.spec(ecs, EngineTasks.service(view, member), definition);
+        if (service == null) {
+            commands.add(
+                    new ServiceCommand.CreateService(
+                            member.key(),
+                            wanted,
+                            count,
+                            EngineTasks.tags(member),
+                            definition,
+                            deployment.getAsLong(),
+                            null,
+                            ""));
+            return;
+        }
+        // New subnets wait for the next task.
+        boolean deploys =
+                !service.primary().taskDefinition().equals(definition)
+                        || (member.task() == null
+                                && !wanted.networkConfiguration()
+                                        .equals(service.spec().networkConfiguration()));
+        if (deploys
+                || count != service.desiredCount()
+                || !wanted.placementConstraints().equals(service.spec().placementConstraints())) {
+            commands.add(
+                    new ServiceCommand.UpdateService(
+                            member.key(),
+                            service.version(),
+                            deploys
+                                    ? wanted
+                                    : service.spec().toBuilder()
+                                            .placementConstraints(wanted.placementConstraints())
+                                            .build(),
+                            count,
+                            definition,
+                            deploys ? deployment.getAsLong() : 0));
+        }
+        if (volume != null && volume.spec().size() < spec.storage().sizeGib()) {
+            commands.add(
+                    new Volumes.Modify(
+                            member.volumeId(),
+                            volume.spec().toBuilder().size(spec.storage().sizeGib()).build()));
+        }
+        secure(member);
+    }
+
+    private void secure(Member member) {
+        TaskInterface attached = member.networkInterface();
+        if (attached != null && !attached.groups().equals(view.groups())) {
+            commands.add(
+                    new PutResource(TaskInterfaces.withGroups(state, attached, view.groups())));
+        }
+    }
+
+    private void name() {
+        Resource<ServiceName> row = ServiceName.TYPE.find(state, spec.id());
+        var wanted =
+                new ServiceName(
+                        spec.network().names(),
+                        spec.network().vpcId(),
+                        view.address(),
+                        view.publicAddress());
+        if (row == null || !row.model().equals(wanted)) {
+            commands.add(
+                    new PutResource(
+                            row == null
+                                    ? Resource.of(spec.id(), wanted)
+                                            .withReferences(
+                                                    List.of(
+                                                            EngineState.SERVERS.reference(
+                                                                    spec.id())))
+                                    : row.withModel(wanted)));
+        }
+    }
+
+    /** The volume stays until its task has stopped and its snapshots have ended. */
+    private void retire(Member member) {
+        EbsVolume volume = member.volume();
+        if (member.service() != null) {
+            commands.add(new ServiceCommand.DeleteService(member.key(), true));
+        } else if (volume != null
+                && !volume.attached()
+                && EbsState.snapshotsOf(state, member.volumeId())
+                        .noneMatch(row -> row.model().pending())) {
+            var deletions = new ArrayList<Command>(List.of(new Volumes.Delete(member.volumeId())));
+            EbsState.snapshotsOf(state, member.volumeId())
+                    .filter(row -> row.tags().containsKey(SnapshotPlan.FINAL_TAG))
+                    .forEach(row -> deletions.add(new Snapshots.Delete(row.id())));
+            commands.add(Command.Atomic.of(deletions));
+        }
+    }
+
+    private void delete(TaskDefinitionRow row) {
+        commands.add(
+                Command.Atomic.of(
+                        List.of(
+                                new DefinitionCommand.DeregisterTaskDefinition(row.key()),
+                                new DefinitionCommand.DeleteTaskDefinitions(List.of(row.key())))));
+    }
+
+    private void remove(boolean withoutBalancer) {
+        allMembers().forEach(this::retire);
+        definitions().forEach(this::delete);
+        if (ServiceName.TYPE.find(state, spec.id()) != null) {
+            commands.add(ServiceName.TYPE.deletion(spec.id()));
+        }
+        if (!commands.isEmpty()
+                || !withoutBalancer
+                || allMembers().anyMatch(member -> member.volume() != null)) {
+            return;
+        }
+        if (hasGroup()) {
+            changeEc2(
+                    Stream.concat(
+                                    Ec2State.rulesOf(state, view.ownGroup())
+                                            .map(rule -> Ec2State.RULES.deletion(rule.id())),
+                                    Stream.of(Ec2State.GROUPS.deletion(view.ownGroup())))
+                            .toList());
+        } else {
+            commands.add(EngineState.SERVERS.deletion(spec.id()));
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package io.gantry.control.services.engines.plan;
+
+import io.gantry.common.check.Check;
+import io.gantry.control.kernel.resource.Managed;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ebs.core.EbsSnapshot;
+import io.gantry.control.services.ebs.core.EbsState;
+import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ebs.core.VolumeTypes;
+import io.gantry.control.services.ecs.core.state.Task;
+import io.gantry.control.services.ecs.core.state.Worker;
+import io.gantry.control.services.engines.core.Failover;
+import io.gantry.control.services.engines.core.Intent;
+import io.gantry.control.services.engines.core.Observation;
+import io.gantry.control.services.engines.core.Report;
+import io.gantry.control.services.engines.core.Roles;
+import io.gantry.control.services.engines.core.Roles.Replication;
+import io.gantry.control.services.engines.core.Server;
+import io.gantry.control.services.engines.core.ServerSpec;
+import io.gantry.control.services.engines.core.ServerView;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ec2.model.Volume;
+
+/** Derives the next row of a server from the reports of its members. */
+public final class Supervision {
+    private static final long STANDBY_REPLACEMENT_MILLIS = 600_000;
+    private static final long MAX_UNREPORTED_DOWN_MILLIS = 15_000;
+
+    private Supervision() {}
+
+    /**
+     * The command that stores the next row, with the volume of a new member; null if nothing
+     * changes.
+     *
+     * @param complaint why provisioning last failed, if it did
+     */
+    public static @Nullable Command next(
+            ServerView view, Observation seen, @Nullable String complaint, long nowMillis) {
+        Resource<Server> row = view.row();
+        Server old = view.server();
+        Intent.Goal goal = view.spec().intent().goal();
+        if (row == null && goal == Intent.Goal.DELETED) {
+            return null;
+        }
+        Server next =
+                row != null && goal == Intent.Goal.RUNNING ? decide(view, seen, nowMillis) : old;
+        String told = DesiredState.digest(view, next, nowMillis);
+        if (!told.equals(next.told())) {
+            // The time keeps the stamps of a restored control plane apart from those that it has
+            // lost.
+            next =
+                    new Server(
+                            next.roles(),
+                            Math.max(next.revision() + 1, nowMillis),
+                            told,
+                            next.initialized(),
+                            next.failovers(),
+                            next.status());
+        }
+        next =
+                next.with(
+                        goal == Intent.Goal.RUNNING
+                                ? running(view, next, seen, complaint)
+                                : stopping(view));
+        if (next.equals(old)) {
+            return null;
+        }
+        Command put =
+                new ResourceCommands.PutResource(
+                        row == null
+                                ? Resource.of(view.spec().id(), next)
+                                        .withReferences(List.of(view.spec().owner()))
+                                : row.withModel(next));
+        int member = next.roles().lastMember();
+        return row != null && member == old.roles().lastMember()
+                ? put
+                : Command.Atomic.of(List.of(put, createVolume(view, member)));
+    }
+
+    private static Server decide(ServerView view, Observation seen, long nowMillis) {
+        Server server = view.server();
+        ServerSpec spec = view.spec();
+        Roles roles = server.roles();
+        Server adopted = Failover.adopt(server, seen);
+        if (adopted != null) {
+            return adopted;
+        }
+        if (spec.recovery() == ServerSpec.Recovery.START_EMPTY
+                && view.primary().isLost(nowMillis)) {
+            return new Server(
+                    roles.withStandby(roles.lastMember() + 1).promoted().withStandby(0),
+                    server.revision(),
+                    "",
+                    false,
+                    0,
+                    server.status());
+        }
+        Worker standbyHost = view.standby().worker();
+        Roles next =
+                Failover.next(
+                        server,
+                        seen,
+                        spec.recovery() == ServerSpec.Recovery.STANDBY,
+                        spec.intent().failovers() > server.failovers(),
+                        view.standby().isLost(nowMillis - STANDBY_REPLACEMENT_MILLIS)
+                                || (standbyHost != null
+                                        && standbyHost.equals(view.primary().worker())));
+        return new Server(
+                next,
+                server.revision(),
+                server.told(),
+                server.initialized() || !seen.primary().text("configured").isEmpty(),
+                next.replication() == Replication.IN_SYNC
+                        ? server.failovers()
+                        : spec.intent().failovers(),
+                server.status());
+    }
+
+    private static Server.Status stopping(ServerView view) {
+        Server.Status old = view.server().status();
+        boolean stopped =
+                view.spec().intent().goal() == Intent.Goal.STOPPED
+                        && Stream.of(view.primary(), view.standby())
+                                .allMatch(
+                                        member -> {
+                                            var service = member.service();
+                                            return member.task() == null
+                                                    && (service == null
+                                                            || service.desiredCount() == 0);
+                                        });
+        String message =
+                view.primary().task() != null
+                        ? view.primary().obstacle()
+                        : view.standby().task() != null ? view.standby().obstacle() : null;
+        return new Server.Status(
+                stopped ? view.spec().fingerprint() : "", null, message, false, old.hadStandby());
+    }
+
+    private static Server.Status running(
+            ServerView view, Server server, Observation seen, @Nullable String complaint) {
+        Server.Status old = server.status();
+        Report primary = seen.primary();
+        boolean wantsStandby = view.spec().recovery() == ServerSpec.Recovery.STANDBY;
+        boolean inSync = server.roles().replication() == Replication.IN_SYNC;
+        boolean hadStandby = wantsStandby && (inSync || old.hadStandby());
+        boolean current = primary.is("ready") && primary.text("configured").equals(server.stamp());
+        String applied =
+                current
+                                && hadStandby == wantsStandby
+                                && server.failovers() == view.spec().intent().failovers()
+                                && Provisioning.isComplete(view)
+                        ? view.spec().fingerprint()
+                        : old.applied();
+        String fault = null;
+        String message = complaint;
+        if (seen.isFull()) {
+            fault = "storage-full";
+            message = "The volume is full. Allocate more storage.";
+        } else if (!primary.text("failure").isEmpty()) {
+            fault = "failed";
+            message = primary.text("failure");
+        } else if (!primary.text("rejection").isEmpty()) {
+            fault = "incompatible-parameters";
+            message = primary.text("rejection");
+        } else if (!primary.is("ready")) {
+            Task task = view.primary().task();
+            boolean down =
+                    task == null
+                            || old.fault() != null
+                            || seen.downMillis() >= MAX_UNREPORTED_DOWN_MILLIS;
+            fault = down && view.isApplied() ? "rebooting" : null;
+            message =
+                    Stream.of(complaint, primary.text("problem"), view.primary().obstacle())
+                            .filter(text -> text != null && !text.isEmpty())
+                            .findFirst()
+                            .orElse(null);
+        } else if (wantsStandby && !inSync) {
+            message =
+                    ("The standby is not in sync, so there can be no failover. "
+                                    + Objects.requireNonNullElse(
+                                            view.standby().obstacle(),
+                                            seen.standby().text("failure")))
+                            .strip();
+        }
+        return new Server.Status(
+                applied,
+                fault,
+                message,
+                current ? primary.is("pending_restart") : old.pendingRestart(),
+                hadStandby);
+    }
+
+    private static Command createVolume(ServerView view, int member) {
+        ServerSpec.Storage storage = view.spec().storage();
+        var snapshot =
+                member == 1 && storage.snapshotId() != null
+                        ? EbsState.SNAPSHOTS.find(view.state(), storage.snapshotId())
+                        : null;
+        EbsSnapshot from = snapshot == null ? null : snapshot.model();
+        Volume spec =
+                Volume.builder()
+                        .size(storage.sizeGib())
+                        .encrypted(storage.encrypted())
+                        .volumeType("gp3")
+                        .availabilityZone(
+                                Check.present(view.state().realm(), "realm").region() + 'a')
+                        .build();
+        return new ResourceCommands.PutResource(
+                Resource.of(
+                                view.member(member).volumeId(),
+                                EbsVolume.of(VolumeTypes.complete(spec, from), from))
+                        .withTags(Managed.TAGS));
+    }
+}

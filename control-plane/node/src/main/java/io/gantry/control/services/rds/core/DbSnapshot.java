@@ -1,0 +1,30 @@
+package io.gantry.control.services.rds.core;
+
+import io.gantry.control.kernel.state.View;
+import io.gantry.control.services.ebs.core.EbsState;
+import io.gantry.control.services.engines.core.EngineState;
+import io.gantry.control.services.engines.core.ServerView;
+
+/**
+ * A snapshot of a DB instance or cluster.
+ *
+ * @param type {@code manual}, {@code automated} or {@code awsbackup}
+ * @param source the database as it was
+ * @param ebsId the snapshot of its volume; that of a final snapshot starts once the server has
+ *     stopped
+ */
+public record DbSnapshot(String type, String sourceName, Database source, String ebsId) {
+    public static final String AUTOMATED = "automated";
+
+    public String status(View view) {
+        var stored = EbsState.SNAPSHOTS.find(view, ebsId);
+        if (stored == null) {
+            return EngineState.SERVERS.find(view, source.serverId()) == null
+                    ? "failed"
+                    : "creating";
+        }
+        return stored.model().pending()
+                ? "creating"
+                : stored.model().completed() ? ServerView.AVAILABLE : "failed";
+    }
+}

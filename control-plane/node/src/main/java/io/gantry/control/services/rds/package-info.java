@@ -1,0 +1,5 @@
+/** Amazon RDS. */
+@NullMarked
+package io.gantry.control.services.rds;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,123 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # It shares its variables with supervisor.sh.
+stop_signal=TERM
+if [ "$GANTRY_ENGINE" = mariadb ]; then
+    server=mariadbd client=mariadb load_zones=mariadb-tzinfo-to-sql reload_tls='FLUSH SSL'
+else
+    server=mysqld client=mysql load_zones=mysql_tzinfo_to_sql reload_tls='ALTER INSTANCE RELOAD TLS'
+fi
+
+# The server's own root has no password, and can connect only through the socket.
+sql() {
+    timeout 120 $client --no-defaults --socket="$run/socket" --user=root --connect-timeout=2 --batch --skip-column-names \
+        --init-command="SET sql_mode = 'NO_BACKSLASH_ESCAPES', sql_log_off = 1, autocommit = 1, lock_wait_timeout = 5" "$@"
+}
+
+# Some variables have no option, and are only set in the running server.
+as_options() {
+    local line value
+    echo '[mysqld]'
+    while read -r line; do
+        value=${line#*=}
+        case ${line%%=*} in
+            '' | time_zone | character_set_client | character_set_connection | character_set_database | character_set_results | collation_connection) ;;
+            *) value=${value//\\/\\\\} && echo "${line%%=*}=\"${value//\"/\\\"}\"" ;;
+        esac
+    done <<<"$1"
+}
+
+accepts_parameters() {
+    as_options "$parameters" >"$run/candidate.conf"
+    if [ $server = mysqld ]; then
+        mysqld --defaults-file="$run/candidate.conf" --validate-config
+    else
+        mariadbd --defaults-file="$run/candidate.conf" --datadir="$run" --help --verbose >/dev/null
+    fi
+}
+
+write_configuration() {
+    cat <<END
+[mysqld]
+innodb_buffer_pool_size=$((memory_mib / 2))M
+max_connections=$((memory_mib / 12))
+performance_schema=0
+character_set_server=utf8mb4
+$(as_options "$1")
+datadir=/data/db
+tmpdir=/data/tmp
+port=$port
+bind_address=0.0.0.0
+socket=$run/socket
+pid_file=$run/pid
+ssl_ca=$run/authority.crt
+ssl_cert=$run/server.crt
+ssl_key=$run/server.key
+log_output=TABLE
+skip_name_resolve
+skip_log_bin
+END
+    if [ $server = mysqld ]; then printf '%s\n' loose_mysqlx=0 secure_file_priv=NULL loose_mysql_native_password=ON; fi
+}
+
+create_system_tables() {
+    if [ $server = mysqld ]; then
+        mysqld --defaults-file="$run/engine.conf" --datadir=/data/new --initialize-insecure
+    else
+        mariadb-install-db --defaults-file="$run/engine.conf" --datadir=/data/new --skip-test-db --skip-name-resolve \
+            --auth-root-authentication-method=normal >/dev/null
+    fi
+}
+
+launch() {
+    rm -rf /data/tmp "$run"/socket* && mkdir /data/tmp
+    require_data create_system_tables
+    content /data/parameters >"$run/started"
+    exec $server --defaults-file="$run/engine.conf"
+}
+
+create_master() {
+    $load_zones /usr/share/zoneinfo 2>/dev/null | sql --force mysql >/dev/null
+    sql <<END
+DROP USER IF EXISTS root@'127.0.0.1', root@'::1', root@'$HOSTNAME';
+CREATE USER IF NOT EXISTS '$username'@'%' IDENTIFIED BY '${password//\'/\'\'}';
+GRANT SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, RELOAD, PROCESS, REFERENCES, INDEX, ALTER, SHOW DATABASES,
+    CREATE TEMPORARY TABLES, LOCK TABLES, EXECUTE, REPLICATION CLIENT, CREATE VIEW, SHOW VIEW, CREATE ROUTINE,
+    ALTER ROUTINE, CREATE USER, EVENT, TRIGGER ON *.* TO '$username'@'%' WITH GRANT OPTION;
+${database:+CREATE DATABASE IF NOT EXISTS \`$database\`;}
+END
+}
+
+# A variable that is read-only, or no longer set, changes with the next start.
+set_variables() {
+    local line value complaint current
+    current=$(content /data/parameters)
+    rm -f "$run/pending"
+    while read -r line; do
+        value=${line#*=}
+        if [[ ! $value =~ ^[0-9]+(\.[0-9]+)?$ ]]; then value="'${value//\'/\'\'}'"; fi
+        if [ -z "$line" ] || complaint=$(sql -e "SET GLOBAL ${line%%=*} = $value" 2>&1); then continue; fi
+        if [ "${line%%=*}" = time_zone ]; then
+            echo "The engine rejects the parameters: ${complaint##*$'\n'}" >"$run/rejection"
+        elif ! grep -qxF -- "$line" "$run/started"; then
+            touch "$run/pending"
+        fi
+    done <<<"$current"
+    while read -r line; do
+        if [[ -n $line && $'\n'$current != *$'\n'"${line%%=*}="* ]]; then touch "$run/pending"; fi
+    done <<<"$(content "$run/started")"
+}
+
+# The master user may change its own password, so that is set only when the API has changed it.
+configure() {
+    sql -e "$reload_tls" 2>/dev/null || return
+    if [ ! -f /data/password.id ]; then create_master || return; fi
+    if [ "$(content /data/password.id)" != "$password_id" ]; then
+        sql <<<"ALTER USER '$username'@'%' IDENTIFIED BY '${password//\'/\'\'}'; FLUSH PRIVILEGES" 2>/dev/null &&
+            sync -f /data && echo "$password_id" | store /data/password.id || return
+    fi
+    set_variables
+}
+
+report() {
+    if [ -f "$run/pending" ]; then echo pending_restart=true; fi
+    sql -e "SELECT CONCAT('connections=', COUNT(*)) FROM information_schema.processlist WHERE host LIKE '%:%'" && echo ready=true
+}

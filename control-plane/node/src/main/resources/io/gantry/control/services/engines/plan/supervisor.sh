@@ -1,0 +1,155 @@
+# shellcheck shell=bash disable=SC2154 # The desired state and the engine's script set the variables.
+# Runs an engine in its container. The engine's script precedes this one, and defines accepts_parameters,
+# write_configuration, launch, configure and report.
+#
+# usage: supervise      is process 1, and applies the desired state with the highest stamp
+#        probe [STAMP]  stores the desired state on its standard input, if it has a stamp; prints a report
+set -o pipefail
+shopt -s nullglob
+umask 077
+run=/tmp/gantry
+accepted=/data/accepted.$GANTRY_SERVER
+
+# Replaces a file with the standard input, atomically and durably.
+store() {
+    cat >"$1.new" && sync "$1.new" && mv "$1.new" "$1" && sync "${1%/*}"
+}
+
+content() {
+    if [ -f "$1" ]; then printf '%s' "$(<"$1")"; fi
+}
+
+fail() {
+    echo "$1" | tee "$run/failure" >&2
+    exit 1
+}
+
+find_newest() {
+    local file
+    newest=
+    for file in "$run"/desired/*; do newest=${file##*/}; done
+}
+
+load_newest() {
+    # shellcheck source=/dev/null
+    source "$run/desired/$newest"
+}
+
+# require_data COMMAND...: the command fills /data/new, but only for a server that never had data.
+require_data() {
+    if [ -d /data/db ]; then return; fi
+    if [ "$initialize" != true ]; then fail 'The volume has no data. Restore a snapshot.'; fi
+    rm -rf /data/new && mkdir /data/new && "$@" && sync -f /data && mv /data/new /data/db && sync /data || exit
+}
+
+# The engine keeps the last parameters that it accepted.
+prepare() {
+    local complaint
+    printf '%s' "$authority" >"$run/authority.crt"
+    printf '%s' "$certificate" >"$run/server.crt"
+    printf '%s' "$private_key" >"$run/server.key"
+    rm -f "$run/rejection"
+    if [ "$parameters" != "$(content /data/parameters)" ]; then
+        if complaint=$(accepts_parameters 2>&1); then
+            printf '%s' "$parameters" | store /data/parameters
+        else
+            echo "The engine rejects the parameters: ${complaint//$'\n'/ }" >"$run/rejection"
+        fi
+    fi
+    write_configuration "$(content /data/parameters)" >"$run/engine.new" && mv "$run/engine.new" "$run/engine.conf"
+}
+
+is_launching() {
+    [ "$(content "/proc/$engine/comm")" = bash ]
+}
+
+stop_engine() {
+    if [ -z "$engine" ]; then return; fi
+    rm -f "$run/configured"
+    if ! is_launching && kill "-$stop_signal" "$engine" 2>/dev/null; then wait "$engine"; fi
+    # Nothing of it may still use the data when the next one starts.
+    if [ $$ = 1 ]; then kill -KILL -1 2>/dev/null; fi
+    wait
+    engine=
+}
+
+# A primary that was replaced stops before anything could release its waiting commits.
+accept() {
+    local old_role=$role old_start=$start file
+    if [[ $newest < $(content "$accepted") ]]; then return; fi
+    if [ "$newest" != "$(content "$accepted")" ]; then echo "$newest" | store "$accepted" || return; fi
+    load_newest
+    if [[ $start != "$old_start" || $old_role/$role == primary/standby ]] ||
+        { [ "$old_role" = standby ] && is_launching; }; then
+        stop_engine
+    fi
+    stamp=$newest prepared=
+    rm -f "$run/configured"
+    for file in "$run"/desired/*; do
+        if [[ ${file##*/} < $stamp ]]; then rm -f "$file"; fi
+    done
+}
+
+reconcile() {
+    if [ -n "$engine" ] && ! kill -0 "$engine" 2>/dev/null; then
+        stop_engine
+        echo 'The engine has exited and is restarted; see its log.' | tee "$run/problem"
+        sleep 2
+    fi
+    if [ -z "$prepared" ]; then prepare && prepared=true || return; fi
+    if [ -z "$engine" ]; then
+        launch &
+        engine=$!
+    elif [ ! -f "$run/configured" ]; then
+        if configure; then
+            rm -f "$run/failure" "$run/problem"
+            echo "$stamp" >"$run/configured"
+        fi
+    elif [ "$role" = standby ]; then
+        watch_standby
+    fi
+}
+
+supervise() {
+    local engine='' stamp='' prepared='' role='' start=''
+    rm -f "$run/configured" "$run/idle"
+    mkfifo "$run/idle"
+    trap 'stop_engine; exit 0' TERM INT
+    while true; do
+        find_newest
+        if [[ $newest > $stamp ]]; then accept; fi
+        if [ -n "$stamp" ]; then reconcile; fi
+        read -r -t 0.3 <>"$run/idle"
+    done
+}
+
+report_usage() {
+    local name value group=/sys/fs/cgroup
+    echo "free_bytes=$(($(stat -f -c '%a * %S' /data)))"
+    if [ -f $group/cpuacct/cpuacct.usage ]; then echo "cpu_micros=$(($(<$group/cpuacct/cpuacct.usage) / 1000))"; fi
+    cat $group/{cpu,memory,memory/memory}.stat 2>/dev/null | while read -r name value; do
+        case $name in
+            usage_usec) echo "cpu_micros=$value" ;;
+            anon | rss) echo "private_bytes=$value" ;;
+            shmem) echo "shared_bytes=$value" ;;
+        esac
+    done
+}
+
+probe() {
+    local name received=$run/received.$$
+    if [ $# = 1 ]; then
+        cat >"$received" && [ "$(tail -n 1 "$received")" = '# end' ] && sync "$received" &&
+            mv "$received" "$run/desired/$1" || exit
+    fi
+    find_newest
+    echo "received=$newest"
+    echo "accepted=$(content "$accepted")"
+    for name in configured failure problem rejection; do echo "$name=$(content "$run/$name")"; done
+    report_usage
+    if [ -n "$newest" ]; then load_newest && report 2>/dev/null; fi
+    return 0
+}
+
+mkdir -p "$run/desired"
+"$@"

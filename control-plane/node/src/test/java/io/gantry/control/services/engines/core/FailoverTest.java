@@ -1,0 +1,146 @@
+package io.gantry.control.services.engines.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.wire.Fuzzer;
+import io.gantry.common.wire.Fuzzing;
+import io.gantry.control.services.engines.core.Roles.Replication;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+final class FailoverTest {
+    private static final String STAMP = "000000003-000000000000070-1";
+    private static final String PRIMARY = "ready=true configured=" + STAMP;
+    private static final String STANDBY = "following=true configured=" + STAMP;
+
+    private static Server server(Replication replication) {
+        return new Server(new Roles(3, 1, 2, 2, replication), 70, "", true, 0, Server.Status.NEW);
+    }
+
+    /** The same reports in rounds of five seconds. */
+    private static Observation seen(int rounds, String primary, String standby) {
+        Observation seen = Observation.NONE;
+        for (int i = 0; i < rounds; i++) {
+            seen =
+                    seen.next(
+                            Report.parse(primary.replace(' ', '\n')),
+                            Report.parse(standby.replace(' ', '\n')),
+                            5_000,
+                            500);
+        }
+        return seen;
+    }
+
+    private static Roles next(Replication replication, Observation seen) {
+        return Failover.next(server(replication), seen, true, false, false);
+    }
+
+    @Test
+    void promotesAStandbyInSyncAndClearsTheFlag() {
+        assertThat(next(Replication.IN_SYNC, seen(2, "", STANDBY)))
+                .isEqualTo(new Roles(4, 2, 1, 2, Replication.ASYNCHRONOUS));
+    }
+
+    @Test
+    void promotesNoOtherStandbyEvenByForce() {
+        for (Replication each : List.of(Replication.ASYNCHRONOUS, Replication.CATCHING_UP)) {
+            assertThat(Failover.next(server(each), seen(100, "", STANDBY), true, true, false))
+                    .isEqualTo(server(each).roles());
+        }
+    }
+
+    @Test
+    void keepsAPrimaryThatWasSlowOnceIsReachableIsFullOrHasNoSuccessor() {
+        for (Observation seen :
+                List.of(
+                        seen(1, "", STANDBY),
+                        seen(9, "", STANDBY + " reaches_primary=true"),
+                        seen(9, "free_bytes=0", STANDBY),
+                        seen(9, "", ""))) {
+            assertThat(next(Replication.IN_SYNC, seen))
+                    .as("%s", seen)
+                    .isEqualTo(server(Replication.IN_SYNC).roles());
+        }
+    }
+
+    @Test
+    void setsTheFlagOnlyWhenBothHaveTheStampAndTheStandbyHasCaughtUp() {
+        String caughtUp = PRIMARY + " streaming=true synchronized=true";
+        assertThat(next(Replication.ASYNCHRONOUS, seen(1, caughtUp, STANDBY)).replication())
+                .isEqualTo(Replication.CATCHING_UP);
+        for (Observation early :
+                List.of(
+                        seen(9, PRIMARY + " streaming=true", STANDBY),
+                        seen(9, caughtUp.replace("70", "69"), STANDBY),
+                        seen(9, caughtUp, STANDBY.replace("70", "69")))) {
+            assertThat(next(Replication.CATCHING_UP, early).replication())
+                    .isEqualTo(Replication.CATCHING_UP);
+        }
+        assertThat(next(Replication.CATCHING_UP, seen(1, caughtUp, STANDBY)).replication())
+                .isEqualTo(Replication.IN_SYNC);
+    }
+
+    @Test
+    void releasesThePrimaryFromASilentStandby() {
+        assertThat(next(Replication.IN_SYNC, seen(2, PRIMARY, "")))
+                .isEqualTo(server(Replication.ASYNCHRONOUS).roles());
+    }
+
+    @Test
+    void keepsTheOtherCopyUntilThePrimaryWorks() {
+        assertThat(
+                        Failover.next(
+                                        server(Replication.ASYNCHRONOUS),
+                                        seen(9, "", ""),
+                                        false,
+                                        false,
+                                        true)
+                                .standby())
+                .isEqualTo(2);
+        assertThat(
+                        Failover.next(
+                                        server(Replication.ASYNCHRONOUS),
+                                        seen(1, PRIMARY, ""),
+                                        true,
+                                        false,
+                                        true)
+                                .standby())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void aRestoredControlPlaneAdoptsALaterFailover() {
+        assertThat(Failover.adopt(server(Replication.IN_SYNC), seen(1, "accepted=" + STAMP, "")))
+                .isNull();
+        assertThat(
+                        Failover.adopt(
+                                        server(Replication.IN_SYNC),
+                                        seen(1, PRIMARY, "accepted=000000004-000000000000080-2"))
+                                .roles())
+                .isEqualTo(new Roles(4, 2, 1, 2, Replication.ASYNCHRONOUS));
+    }
+
+    @Test
+    @Fuzzing
+    void anyReportLeavesThePrimaryAmongTheMembers() {
+        var fuzzer = new Fuzzer();
+        fuzzer.run(
+                _ ->
+                        fuzzer.mutate(
+                                ("free_bytes=12 accepted=" + STAMP + ' ' + PRIMARY)
+                                        .getBytes(StandardCharsets.UTF_8)),
+                bytes -> {
+                    Observation seen = seen(2, new String(bytes, StandardCharsets.UTF_8), STANDBY);
+                    Server server =
+                            Objects.requireNonNullElse(
+                                    Failover.adopt(server(Replication.IN_SYNC), seen),
+                                    server(Replication.IN_SYNC));
+                    assertThat(Failover.next(server, seen, true, false, false).primary())
+                            .isIn(1, 2);
+                    assertThat(seen.primary().values().values())
+                            .allMatch(value -> value.matches("\\p{Print}*"));
+                });
+    }
+}

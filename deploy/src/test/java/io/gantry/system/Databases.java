@@ -1,0 +1,150 @@
+package io.gantry.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gantry.common.time.Await;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.rds.RdsClient;
+import software.amazon.awssdk.services.rds.model.CreateDbInstanceRequest;
+import software.amazon.awssdk.services.rds.model.DBInstance;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The databases and caches of one region of the shared installation, and clients for them. */
+final class Databases {
+    static final Await SLOW = Await.seconds(300).everyMillis(1_000);
+    static final String PASSWORD = "it's$a\\pass`1";
+    private static final Set<String> BUILT = new HashSet<>();
+
+    final SharedInstallation shared = SharedInstallation.get();
+    final RdsClient rds;
+    final EcsClient ecs;
+    final String region;
+
+    /** Builds the engines' images as a user without a registry does. */
+    Databases(String region, String... engines) throws Exception {
+        this.region = region;
+        rds = shared.client(RdsClient.builder(), 1, region);
+        ecs = shared.client(EcsClient.builder(), 1, region);
+        for (String engine : engines) {
+            if (BUILT.add(engine)) {
+                gantry("images", "engines", engine);
+            }
+        }
+    }
+
+    String gantry(String... arguments) throws Exception {
+        var result = shared.gantry.run(arguments);
+        assertThat(result.code()).as(result.output()).isZero();
+        return result.output();
+    }
+
+    /** Runs a script, whose arguments are $1 and so on. */
+    String sh(String script, String... arguments) throws Exception {
+        return shared.run(
+                        region,
+                        shared.gantry.directory(),
+                        Stream.concat(
+                                        Stream.of(
+                                                "bash",
+                                                "-ec",
+                                                "export AWS_DEFAULT_OUTPUT=text; " + script,
+                                                "sh"),
+                                        Stream.of(arguments))
+                                .toArray(String[]::new))
+                .strip();
+    }
+
+    void create(String name, String engine, Consumer<CreateDbInstanceRequest.Builder> more) {
+        rds.createDBInstance(
+                r ->
+                        more.accept(
+                                r.dbInstanceIdentifier(name)
+                                        .engine(engine)
+                                        .dbInstanceClass("db.t3.micro")
+                                        .allocatedStorage(2)
+                                        .publiclyAccessible(false)
+                                        .dbName("shop")
+                                        .masterUsername("app")
+                                        .masterUserPassword(PASSWORD)));
+    }
+
+    DBInstance describe(String name) {
+        return rds.describeDBInstances(r -> r.dbInstanceIdentifier(name)).dbInstances().getFirst();
+    }
+
+    DBInstance await(String name, String status) {
+        return SLOW.ignoring(SdkException.class)
+                .value(
+                        name + " is " + status,
+                        () -> describe(name),
+                        each ->
+                                each.dbInstanceStatus().equals(status)
+                                        && (!status.equals("available")
+                                                || each.statusInfos().isEmpty()));
+    }
+
+    void delete(String name) {
+        rds.deleteDBInstance(r -> r.dbInstanceIdentifier(name).skipFinalSnapshot(true));
+        awaitGone(name);
+    }
+
+    void awaitGone(String name) {
+        SLOW.value(
+                name + " is gone",
+                () -> rds.describeDBInstances().dbInstances(),
+                all -> all.stream().noneMatch(each -> each.dbInstanceIdentifier().equals(name)));
+    }
+
+    /** The running containers of an instance. */
+    List<String> containers(String name) throws Exception {
+        return sh(
+                        "docker ps -q -f label=gantry.settings -f label=com.amazonaws.ecs.task-definition-family=gantry.${1,,}",
+                        describe(name).dbiResourceId())
+                .lines()
+                .toList();
+    }
+
+    /** The name of the worker whose volume a container has. */
+    String worker(String container) throws Exception {
+        return sh("docker inspect $1 | grep -om1 '/w[0-9]*/volumes/' | cut -d/ -f2", container);
+    }
+
+    /**
+     * The output of the engine's own client, also if it fails. It calls the instance by its
+     * address.
+     */
+    String sql(String name, String password, String statements) throws Exception {
+        DBInstance instance = describe(name);
+        String client =
+                instance.engine().equals("postgres")
+                        ? "psql -XAtq -h $4 -p $5 -U $6 $7 -c"
+                        : instance.engine() + " -BN -h $4 -P $5 -u $6 $7 -e";
+        return sh(
+                "docker exec -e \"PGPASSWORD=$2\" -e \"MYSQL_PWD=$2\" $1 timeout 60 "
+                        + client
+                        + " \"$3\" || true",
+                containers(name).getFirst(),
+                password,
+                statements,
+                instance.endpoint().address(),
+                instance.endpoint().port().toString(),
+                instance.masterUsername(),
+                instance.dbName());
+    }
+
+    String managedPassword(String name) throws Exception {
+        return JsonMapper.shared()
+                .readTree(
+                        sh(
+                                "aws secretsmanager get-secret-value --secret-id $1 --query SecretString",
+                                describe(name).masterUserSecret().secretArn()))
+                .path("password")
+                .asString();
+    }
+}

@@ -1,0 +1,233 @@
+package io.gantry.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.rds.model.DBInstance;
+
+/** A writer on each worker records its acknowledged commits through failovers. */
+@Tag("multi-az")
+final class MultiAzIT {
+    private static final String NAME = "replicated";
+    private static final int FAILOVERS = 20;
+
+    /**
+     * One call finds the primary by its name, and the other keeps calling the first address that it
+     * saw work.
+     */
+    private static final String WRITER =
+            """
+            write() {
+              for ((i = 0; i < 20; i++)); do echo "INSERT INTO t DEFAULT VALUES RETURNING 'ack $2', id, inet_server_addr(); SELECT pg_sleep(0.05);"; done |
+                timeout -s KILL 5 stdbuf -oL psql -XAtq -v ON_ERROR_STOP=1 -h "$1" 2>/dev/null | grep --line-buffered ^ack
+            }
+            while true; do write $PGHOST name || sleep 0.3; done &
+            while true; do
+              address=$(getent hosts $PGHOST | cut -d' ' -f1)
+              while psql -h "$address" -c '' 2>/dev/null; do write $address address; done
+              sleep 1
+            done
+            """;
+
+    private Databases db;
+    private final List<String> writers = new ArrayList<>();
+
+    @Test
+    void noAcknowledgedCommitIsLost() throws Exception {
+        db = new Databases("us-east-1", "postgres");
+        db.create(NAME, "postgres", r -> r.multiAZ(true));
+        DBInstance instance = db.await(NAME, "available");
+        assertThat(
+                        db.sql(
+                                NAME,
+                                Databases.PASSWORD,
+                                "CREATE TABLE t (id uuid DEFAULT gen_random_uuid())"))
+                .isEmpty();
+        startWriters(instance);
+        for (int round = 0; round < FAILOVERS; round++) {
+            failOver(List.of("kill", "pause", "partition").get(round % 3), round % 7 == 4);
+        }
+
+        String primary = primary();
+        for (String node : List.of("n1", "n2", "n3")) {
+            db.gantry("kill", node);
+        }
+        long before = acknowledged().size();
+        Databases.SLOW.until(
+                "writes without a control plane", () -> acknowledged().size() > before + 3_000);
+        db.gantry("up");
+        db.await(NAME, "available");
+        assertThat(primary()).isEqualTo(primary);
+
+        String standby =
+                db.containers(NAME).stream()
+                        .filter(each -> !each.equals(primary))
+                        .findAny()
+                        .orElseThrow();
+        db.sh("docker pause $1", standby);
+        assertThat(
+                        db.sh(
+                                "docker exec -e \"PGPASSWORD=$2\" $1 timeout 200 psql -h 127.0.0.1 -U app shop -c 'INSERT INTO t DEFAULT VALUES'",
+                                primary,
+                                Databases.PASSWORD))
+                .isEqualTo("INSERT 0 1");
+        assertThat(db.describe(NAME).statusInfos())
+                .as("a commit without the standby is announced first")
+                .isNotEmpty();
+        db.sh("docker unpause $1", standby);
+        db.await(NAME, "available");
+        db.rds.rebootDBInstance(r -> r.dbInstanceIdentifier(NAME).forceFailover(true));
+        db.await(NAME, "available");
+        assertThat(primary()).isEqualTo(standby);
+
+        db.sh("docker kill \"$@\"", writers.toArray(String[]::new));
+        Set<String> missing = acknowledged();
+        System.out.printf("%d commits were acknowledged%n", missing.size());
+        db.sql(NAME, Databases.PASSWORD, "SELECT id FROM t").lines().forEach(missing::remove);
+        assertThat(missing).isEmpty();
+        db.delete(NAME);
+    }
+
+    private void startWriters(DBInstance instance) throws Exception {
+        db.sh("docker tag gantry.invalid/postgres:17 gantry-test/psql:1");
+        var container =
+                ContainerDefinition.builder()
+                        .name("writer")
+                        .image("gantry-test/psql:1")
+                        .memory(128)
+                        .command(
+                                "env",
+                                "PGHOST=" + instance.endpoint().address(),
+                                "PGUSER=app",
+                                "PGDATABASE=shop",
+                                "PGCONNECT_TIMEOUT=2",
+                                "PGPASSWORD=" + Databases.PASSWORD,
+                                "bash",
+                                "-c",
+                                WRITER)
+                        .build();
+        db.ecs.registerTaskDefinition(
+                r -> r.family("writer").networkMode("awsvpc").containerDefinitions(container));
+        db.ecs.startTask(
+                r ->
+                        r.taskDefinition("writer")
+                                .containerInstances(
+                                        db.ecs.listContainerInstances().containerInstanceArns())
+                                .networkConfiguration(
+                                        n ->
+                                                n.awsvpcConfiguration(
+                                                        v ->
+                                                                v.subnets(
+                                                                        instance.dbSubnetGroup()
+                                                                                .subnets()
+                                                                                .getFirst()
+                                                                                .subnetIdentifier()))));
+        writers.addAll(
+                Databases.SLOW.value(
+                        "the writers",
+                        () ->
+                                db.sh("docker ps -qf label=com.amazonaws.ecs.container-name=writer")
+                                        .lines()
+                                        .toList(),
+                        all -> all.size() == 2));
+        Databases.SLOW.until("the first writes", () -> !acknowledged().isEmpty());
+    }
+
+    /**
+     * The primary's worker is silent each time. In a partition, the writer there still reaches the
+     * old primary.
+     */
+    private void failOver(String fault, boolean killsLeader) throws Exception {
+        String primary = primary();
+        String standby =
+                db.containers(NAME).stream()
+                        .filter(each -> !each.equals(primary))
+                        .findAny()
+                        .orElseThrow();
+        assertThat(db.worker(standby)).isNotEqualTo(db.worker(primary));
+        String inNetwork = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $1) ";
+        String successor = db.sh(inNetwork + "hostname -I", standby);
+        String worker =
+                Files.readString(
+                                db.shared
+                                        .gantry
+                                        .home()
+                                        .resolve("run/" + db.worker(primary) + ".pid"))
+                        .strip()
+                        .replaceFirst("(?s)\\s.*", "");
+        String leader =
+                killsLeader
+                        ? db.gantry("status").replaceFirst("(?s).*\n(n\\d) +leader.*", "$1")
+                        : "";
+        Instant begun = Instant.now();
+        db.sh("kill -STOP $1", worker);
+        try {
+            db.sh(
+                    fault.equals("partition")
+                            ? inNetwork + "ip route add blackhole $2"
+                            : "docker " + fault + " $1",
+                    primary,
+                    successor);
+
+            if (killsLeader) {
+                db.gantry("kill", leader);
+            }
+            String first =
+                    Databases.SLOW.value(
+                            "a write to the new primary",
+                            () ->
+                                    db.sh(
+                                            "for each in $1 $2; do docker logs -t --since $3 $each; done | grep \"name|.*|$4$\" | sort | head -n 1",
+                                            writers.getFirst(),
+                                            writers.getLast(),
+                                            begun.toString(),
+                                            successor),
+                            line -> !line.isEmpty());
+            System.out.printf(
+                    "%s%s: writes resumed after %d ms%n",
+                    fault,
+                    killsLeader ? " and leader kill" : "",
+                    Duration.between(begun, Instant.parse(first.substring(0, first.indexOf(' '))))
+                            .toMillis());
+            if (!fault.equals("kill")) {
+                db.sh(
+                        fault.equals("pause")
+                                ? "docker unpause $1"
+                                : inNetwork + "ip route del blackhole $2",
+                        primary,
+                        successor);
+            }
+        } finally {
+            db.sh("kill -CONT $1", worker);
+        }
+        if (killsLeader) {
+            db.gantry("up");
+        }
+        db.await(NAME, "available");
+        assertThat(primary()).isEqualTo(standby);
+    }
+
+    private String primary() throws Exception {
+        return db.sh(
+                "for each; do docker exec $each test -f /data/db/standby.signal || echo $each; done",
+                db.containers(NAME).toArray(String[]::new));
+    }
+
+    private Set<String> acknowledged() throws Exception {
+        return new HashSet<>(
+                db.sh(
+                                "for each; do docker logs $each; done 2>&1 | grep ^ack | cut -d'|' -f2",
+                                writers.toArray(String[]::new))
+                        .lines()
+                        .toList());
+    }
+}

@@ -1,0 +1,6 @@
+FROM node:22-slim
+WORKDIR /app
+COPY package.json package-lock.json server.js ./
+RUN npm ci --ignore-scripts
+USER node
+CMD ["node", "server.js"]

@@ -1,0 +1,3 @@
+output "url" {
+  value = "http://${aws_lb.this.dns_name}"
+}
