@@ -134,7 +134,7 @@ final class DatabaseEnginesIT {
         String authority =
                 db.sh("find \"$1\"/data/n1 -name ca.pem", db.shared.gantry.home().toString());
         assertThat(db.sh(psql, PASSWORD, address, "verify-full", authority))
-                .contains("timeout expired");
+                .contains("closed the connection");
         String group =
                 db.sh(
                         "aws ec2 create-security-group --group-name open --description open --query GroupId");

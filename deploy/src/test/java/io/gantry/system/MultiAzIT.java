@@ -127,10 +127,15 @@ final class MultiAzIT {
                                                 n.awsvpcConfiguration(
                                                         v ->
                                                                 v.subnets(
-                                                                        instance.dbSubnetGroup()
+                                                                        instance
+                                                                                .dbSubnetGroup()
                                                                                 .subnets()
-                                                                                .getFirst()
-                                                                                .subnetIdentifier()))));
+                                                                                .stream()
+                                                                                .map(
+                                                                                        each ->
+                                                                                                each
+                                                                                                        .subnetIdentifier())
+                                                                                .toList()))));
         writers.addAll(
                 Databases.SLOW.value(
                         "the writers",

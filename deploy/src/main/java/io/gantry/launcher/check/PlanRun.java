@@ -133,7 +133,10 @@ final class PlanRun {
                 values.propertyNames().stream()
                         .filter(
                                 name ->
-                                        name.matches(".*(group_name|security_group_ids)")
+                                        (name.matches(".*(group_name|security_group_ids)")
+                                                        && !values.path(name)
+                                                                .asString("")
+                                                                .startsWith("default."))
                                                 || values.path(name).isNull())
                         .toList());
         String name = "server" + ++servers;

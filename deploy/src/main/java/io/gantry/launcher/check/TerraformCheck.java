@@ -6,9 +6,11 @@ import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.template.TemplateException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -85,7 +87,35 @@ final class TerraformCheck {
                                                     MissingNode.getInstance()),
                                             run)));
         }
-        return findings;
+        findings.replaceAll(readersAsMissing(resources));
+        return findings.stream().distinct().toList();
+    }
+
+    /** A cluster has one instance, so those beyond the number of clusters are readers. */
+    private static UnaryOperator<Finding> readersAsMissing(Map<String, JsonNode> resources) {
+        var seen = new HashSet<String>();
+        var readers = new HashSet<String>();
+        long clusters =
+                resources.values().stream()
+                        .filter(each -> each.path("type").asString("").equals("aws_rds_cluster"))
+                        .count();
+        resources.forEach(
+                (address, declared) -> {
+                    if (declared.path("type").asString("").equals("aws_rds_cluster_instance")
+                            && seen.add(address)
+                            && seen.size() > Math.max(1, clusters)) {
+                        readers.add(address);
+                    }
+                });
+        return each ->
+                readers.contains(each.subject())
+                        ? new Finding(
+                                Finding.Verdict.MISSING,
+                                each.subject(),
+                                each.type(),
+                                "a reader: an Aurora cluster has one instance",
+                                Advice.CORRECT)
+                        : each;
     }
 
     /**

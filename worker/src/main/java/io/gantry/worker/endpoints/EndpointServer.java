@@ -2,6 +2,7 @@ package io.gantry.worker.endpoints;
 
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
+import io.gantry.common.acs.AwsEndpoints;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.ContainerKey;
@@ -103,7 +104,7 @@ public final class EndpointServer implements AutoCloseable {
                                 this::answer,
                                 new TaskShares(parts.clock(), this::taskOf),
                                 token)
-                        .relaying(relay);
+                        .relaying(relay, this::needsRelay);
         for (String address : addresses) {
             if (!PendingAddresses.exists(address)) {
                 pending.add(address, later -> listen(front, later, port));
@@ -170,6 +171,20 @@ public final class EndpointServer implements AutoCloseable {
     private @Nullable String taskOf(Request request) {
         String id = Routes.id(request);
         return forwarding.isKnown(id) ? id : tasks.owner(id);
+    }
+
+    /**
+     * The relay stays closed until a task is given its address. The tasks of other workers of this
+     * machine are not known here.
+     */
+    private boolean needsRelay() {
+        return parts.state()
+                        .get()
+                        .open()
+                        .values()
+                        .flatMap(task -> task.spec().attachments().stream())
+                        .anyMatch(each -> AwsEndpoints.ATTACHMENT.equals(each.attachmentType()))
+                || !registrations.others().isEmpty();
     }
 
     private Reply answer(Request request) {

@@ -49,6 +49,11 @@ public interface TransferEndpoint {
     /** Whether a request is this endpoint's. Called on an event loop, without the body. */
     boolean serves(HttpRequest head);
 
+    /** Whether it is an AWS API, which tasks may call through their worker's relay. */
+    default boolean isAwsApi() {
+        return false;
+    }
+
     /**
      * Handles a request; may block. The body throws if the client leaves or stalls before its end.
      */

@@ -84,7 +84,7 @@ record RequestRouter(
                         : null;
         HttpRequest head = Requests.received(request);
         TransferEndpoint endpoint = transferEndpoint(head, page != null);
-        if (endpoint != null) {
+        if (endpoint != null && (endpoint.isAwsApi() || !isRelayed(request))) {
             execute(request, new Transfer(vertx.getOrCreateContext(), request, head, endpoint));
         } else if (page != null) {
             answerWithinBudget(request, head, page);

@@ -15,7 +15,11 @@ import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Streams the signed AWS requests of tasks to a node. It keeps {@code Host}, which is signed, and
@@ -26,11 +30,16 @@ public final class ApiRelay {
     static final int MAX_CHUNK_BYTES = 64 << 10;
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
     private static final int MAX_CONNECTIONS_PER_NODE = 256;
+    private static final int MAX_REQUESTS_PER_KEY = MAX_CONNECTIONS_PER_NODE / 2;
+    private static final int MAX_QUEUED_MILLIS = 5_000;
+    private static final String UNREACHABLE = "No Gantry node is reachable";
+    private static final Pattern KEY = Pattern.compile("(?:Credential|AWSAccessKeyId)=(\\w+)");
     private static final List<String> HOP_HEADERS =
             List.of("connection", "keep-alive", "upgrade", "te", "proxy-connection");
 
     private final HttpClient client;
     private final List<URI> nodes;
+    private final Map<String, Integer> inFlight = new ConcurrentHashMap<>();
     private final AtomicInteger preferred = new AtomicInteger();
 
     /** Takes a list of nodes that may grow. */
@@ -54,8 +63,25 @@ public final class ApiRelay {
     }
 
     void relay(HttpServerRequest request) {
+        String signer = signer(request);
+        request.response()
+                .endHandler(
+                        _ ->
+                                inFlight.computeIfPresent(
+                                        signer, (_, count) -> count == 1 ? null : count - 1));
+        if (inFlight.merge(signer, 1, Integer::sum) > MAX_REQUESTS_PER_KEY) {
+            fail(request, "Too many concurrent requests");
+            return;
+        }
         request.pause();
         connect(request, preferred.get(), nodes.size());
+    }
+
+    /** Tasks share addresses, so a busy one is known by its access key. */
+    private static String signer(HttpServerRequest request) {
+        Matcher key =
+                KEY.matcher(request.getHeader(HttpHeaders.AUTHORIZATION) + " " + request.query());
+        return key.find() ? key.group(1) : "";
     }
 
     private void connect(HttpServerRequest request, int index, int attempts) {
@@ -63,7 +89,8 @@ public final class ApiRelay {
                         new RequestOptions()
                                 .setAbsoluteURI(nodes.get(index).toString())
                                 .setURI(request.uri())
-                                .setMethod(request.method()))
+                                .setMethod(request.method())
+                                .setConnectTimeout(MAX_QUEUED_MILLIS))
                 .onSuccess(upstream -> send(request, upstream, index))
                 .onFailure(
                         _ -> {
@@ -71,7 +98,7 @@ public final class ApiRelay {
                             if (attempts > 1 && !request.response().closed()) {
                                 connect(request, (index + 1) % nodes.size(), attempts - 1);
                             } else {
-                                fail(request);
+                                fail(request, UNREACHABLE);
                             }
                         });
     }
@@ -104,7 +131,7 @@ public final class ApiRelay {
                         result -> {
                             if (result.failed()) {
                                 avoid(index);
-                                fail(request);
+                                fail(request, UNREACHABLE);
                             }
                             if (result.failed() || !request.isEnded()) {
                                 upstream.reset();
@@ -137,14 +164,14 @@ public final class ApiRelay {
         HOP_HEADERS.forEach(to::remove);
     }
 
-    private static void fail(HttpServerRequest request) {
+    private static void fail(HttpServerRequest request, String reason) {
         HttpServerResponse response = request.response();
         if (response.headWritten() || response.closed()) {
             request.connection().close();
             return;
         }
         response.headers().clear().add(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-        response.setStatusCode(503).setStatusMessage("No Gantry node is reachable").end();
+        response.setStatusCode(503).setStatusMessage(reason).end();
         discardBody(request);
     }
 }

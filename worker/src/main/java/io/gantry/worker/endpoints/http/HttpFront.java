@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ public final class HttpFront {
     private final @Nullable TaskShares limit;
     private final String token;
     private @Nullable ApiRelay relay;
+    private BooleanSupplier relayEnabled = () -> false;
 
     /**
      * Serves what {@code answer} answers.
@@ -63,7 +65,8 @@ public final class HttpFront {
      * Passes signed AWS requests to a relay, outside the rate limit. Call it before {@link
      * #listen}.
      */
-    public HttpFront relaying(@Nullable ApiRelay to) {
+    public HttpFront relaying(@Nullable ApiRelay to, BooleanSupplier enabled) {
+        relayEnabled = enabled;
         relay = to;
         return this;
     }
@@ -95,7 +98,10 @@ public final class HttpFront {
     }
 
     private void received(HttpServerRequest request) {
-        if (relay != null && limit != null && ApiRelay.accepts(request)) {
+        if (relay != null
+                && limit != null
+                && ApiRelay.accepts(request)
+                && relayEnabled.getAsBoolean()) {
             limit.relays(request.connection());
             // Vert.x has no idle timeout for a single connection.
             ((ConnectionBase) request.connection())

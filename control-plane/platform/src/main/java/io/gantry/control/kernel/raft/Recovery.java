@@ -9,6 +9,7 @@ import io.gantry.control.kernel.raft.disk.LogCheck;
 import io.gantry.control.kernel.raft.snapshot.SnapshotStore;
 import io.gantry.control.kernel.raft.snapshot.SnapshotTables;
 import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Transitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -221,7 +222,7 @@ public final class Recovery implements AutoCloseable {
             storage.initialize();
             var snapshots = new SnapshotStore();
             snapshots.init(storage);
-            snapshots.save(last, machine.state(), machine.deliveries());
+            snapshots.save(last, Transitions.recovered(machine.state()), machine.deliveries());
             storage.getMetadataFile()
                     .persist(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf("")));
             storage.writeRaftConfiguration(only(self));

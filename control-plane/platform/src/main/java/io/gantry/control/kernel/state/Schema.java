@@ -13,6 +13,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,7 @@ public final class Schema {
     private final Map<Class<?>, Handler> handlers = new HashMap<>();
     private final Map<String, DeadlineHandler> deadlines = new LinkedHashMap<>();
     private final List<Consumer<Tx>> restoreHandlers = new ArrayList<>();
+    private final List<Function<View, List<Command>>> recoveryPlans = new ArrayList<>();
     private final List<Consumer<Tx>> commitHandlers = new ArrayList<>();
     private final Map<Class<?>, BiFunction<Tx, Command.Idempotent, Reply>> deduplicators =
             new LinkedHashMap<>();
@@ -160,6 +162,10 @@ public final class Schema {
         return null;
     }
 
+    List<Command> afterRecovery(View region) {
+        return recoveryPlans.stream().flatMap(plan -> plan.apply(region).stream()).toList();
+    }
+
     /** Receives the declarations of the services. */
     public static final class Builder {
         private final Schema schema = new Schema();
@@ -220,6 +226,14 @@ public final class Schema {
             var added = new DeadlineHandler(kind, handler);
             Check.that(schema.deadlines.put(kind.name(), added) == null, kind);
             return this;
+        }
+
+        /**
+         * Applies commands in each account and region after a restore, or a recovery from one node.
+         */
+        public Builder onLostHistory(Function<View, List<Command>> commands) {
+            schema.recoveryPlans.add(commands);
+            return onRestore(tx -> commands.apply(tx).forEach(tx::apply));
         }
 
         /** Runs a handler in each account and region before the first command after a restore. */

@@ -1,5 +1,7 @@
 package io.gantry.control.kernel.state;
 
+import io.gantry.common.check.Check;
+
 /** Applies commands. This is the only code that advances a {@link State}. */
 public final class Transitions {
     /** From this feature level on, the writes of a rejected command are discarded. */
@@ -29,6 +31,26 @@ public final class Transitions {
         }
         boolean discard = reply instanceof Reply.Rejection && before.level() >= ROLLBACK_LEVEL;
         return (discard ? begin(before, nowMillis) : tx).commit(reply);
+    }
+
+    /**
+     * The state with which one surviving node continues. It may lack commands that were committed.
+     */
+    public static State recovered(State found) {
+        State state = found;
+        for (State region : found.everywhere().toList()) {
+            for (Command command : Schema.installed().afterRecovery(region)) {
+                state =
+                        apply(
+                                        state,
+                                        new Command.Within(
+                                                Check.present(region.realm(), "realm").home(),
+                                                command),
+                                        0)
+                                .state();
+            }
+        }
+        return state;
     }
 
     private static Tx begin(State before, long nowMillis) {

@@ -192,6 +192,9 @@ final class RdsDriver implements ResourceDriver {
                 throw ResourceDriver.failure("The instance was deleted before it was restored.");
             }
             ServerView server = DatabaseServers.of(scope.state(), instance);
+            if (server.status().equals("failed")) {
+                throw ResourceDriver.failure(String.valueOf(server.server().status().message()));
+            }
             return completedFuture(
                     server.isApplied()
                             ? new Restored(created)

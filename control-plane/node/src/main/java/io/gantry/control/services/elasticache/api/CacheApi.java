@@ -26,11 +26,13 @@ import io.gantry.control.services.engines.core.RowIds;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.elasticache.model.CreateReplicationGroupRequest;
+import software.amazon.awssdk.services.elasticache.model.LogDeliveryConfigurationRequest;
 import software.amazon.awssdk.services.elasticache.model.RebootCacheClusterRequest;
 
 /** Serves the writes to cache clusters, or those to replication groups. */
@@ -127,6 +129,16 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
                         (row, commands) -> {
                             Cache old = changeable(row);
                             Resource<Cache> next = configured(context, request, row, commands);
+                            COMBINATION.unless(
+                                    CacheState.server(context.state(), next)
+                                                    .spec()
+                                                    .size()
+                                                    .memoryMib()
+                                            >= CacheState.server(context.state(), row)
+                                                    .spec()
+                                                    .size()
+                                                    .memoryMib(),
+                                    "Gantry does not change to a CacheNodeType with less memory. Create a new cache.");
                             boolean restarts =
                                     !old.settings()
                                             .transitEncryptionEnabled()
@@ -194,6 +206,14 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
                 ModelCopy.into(old.settings().toBuilder(), request).authToken(null).tags(List.of());
         RequestMembers.texts(request, "PreferredAvailabilityZone", "PreferredAvailabilityZones")
                 .forEach(next::preferredCacheClusterAZs);
+        var logs = new TreeMap<String, LogDeliveryConfigurationRequest>();
+        Stream.of(old.settings(), next.build())
+                .flatMap(each -> each.logDeliveryConfigurations().stream())
+                .forEach(each -> logs.put(String.valueOf(each.logTypeAsString()), each));
+        next.logDeliveryConfigurations(
+                logs.values().stream()
+                        .filter(each -> !Boolean.FALSE.equals(each.enabled()))
+                        .toList());
         var given = next.build();
         INVALID.unless(JsonForm.of(given).length <= MAX_BYTES, "The settings exceed 8 KiB.");
         String engine = given.engine().toLowerCase(Locale.ROOT);

@@ -8,9 +8,12 @@ import static io.gantry.control.services.engines.api.RowKind.INVALID;
 
 import io.gantry.common.wire.Api;
 import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.Operation;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.services.engines.api.ServerRequests;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.elasticache.model.AddTagsToResourceRequest;
 import software.amazon.awssdk.services.elasticache.model.CreateCacheClusterRequest;
@@ -134,7 +137,32 @@ public final class CacheOperations {
      * Takes the members that can have only one value, as {@code NAME=VALUE} with spaces between.
      */
     private static void configures(Operation<?> operation, String fixed) {
-        operation.otherMembers(CacheApi.MEMBERS).sensitive("AuthToken");
+        operation
+                .otherMembers(CacheApi.MEMBERS)
+                .sensitive("AuthToken")
+                .on(PARAMETER_GROUPS.kind().resource());
+        ServerRequests.conditions(
+                operation,
+                Map.of(
+                        "elasticache:CacheNodeType",
+                        "CacheNodeType",
+                        "elasticache:EngineType",
+                        "Engine",
+                        "elasticache:EngineVersion",
+                        "EngineVersion"));
+        if (operation.name().startsWith("Create")) {
+            operation.on(SUBNET_GROUPS.kind().resource());
+            Stream.of("AtRestEncryptionEnabled", "TransitEncryptionEnabled", "AuthToken")
+                    .forEach(
+                            member ->
+                                    operation.condition(
+                                            "elasticache:"
+                                                    + member.replace("Token", "TokenEnabled"),
+                                            request ->
+                                                    !RequestMembers.isEmpty(
+                                                            RequestMembers.valueOf(
+                                                                    request, member))));
+        }
         for (String each : (fixed + " IpDiscovery=ipv4 SnapshotRetentionLimit=0").split(" ", -1)) {
             String[] parts = each.split("=", 2);
             ServerRequests.only(operation, parts[0], parts[1]);

@@ -25,6 +25,7 @@ import io.gantry.control.services.engines.core.Passwords;
 import io.gantry.control.services.engines.core.ServerSpec;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -171,5 +172,13 @@ public final class ServerRequests {
         RowKind.COMBINATION.unless(
                 !isPublic || !BalancerAddresses.ranges(context.state()).isEmpty(),
                 "PubliclyAccessible needs a worker with a balancer-range. Set it to false.");
+    }
+
+    /** Adds condition keys, each from a member of the request. */
+    public static void conditions(Operation<?> operation, Map<String, String> members) {
+        members.forEach(
+                (key, member) ->
+                        operation.condition(
+                                key, request -> RequestMembers.valueOf(request, member)));
     }
 }

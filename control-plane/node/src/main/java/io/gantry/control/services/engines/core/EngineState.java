@@ -1,9 +1,10 @@
 package io.gantry.control.services.engines.core;
 
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.resource.ResourceType;
+import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Schema;
-import io.gantry.control.kernel.state.Tx;
 import io.gantry.control.kernel.state.View;
 import io.gantry.control.services.ec2.core.DefaultVpc;
 import io.gantry.control.services.ec2.core.Ec2State;
@@ -60,20 +61,25 @@ public final class EngineState {
         SERVERS.declare(schema);
         SUBNET_GROUPS.declare(schema);
         PARAMETER_GROUPS.declare(schema);
-        schema.onRestore(EngineState::distrustStandbys);
+        schema.onLostHistory(EngineState::distrustRoles);
     }
 
-    /** A standby may have fallen behind since the backup was made. */
-    private static void distrustStandbys(Tx tx) {
-        for (Resource<Server> row : SERVERS.list(tx, "").toList()) {
-            Server server = row.model();
-            if (server.roles().replication() == Roles.Replication.IN_SYNC) {
-                SERVERS.put(
-                        tx,
-                        row.withModel(
-                                server.with(server.roles().with(Roles.Replication.CATCHING_UP))));
-            }
-        }
+    /** A standby may have fallen behind, or been promoted, in the history that is lost. */
+    private static List<Command> distrustRoles(View view) {
+        return SERVERS.list(view, "")
+                .filter(row -> row.model().roles().standby() != 0)
+                .<Command>map(
+                        row ->
+                                new ResourceCommands.PutResource(
+                                        row.withModel(
+                                                row.model()
+                                                        .with(
+                                                                row.model()
+                                                                        .roles()
+                                                                        .with(
+                                                                                Roles.Replication
+                                                                                        .UNVERIFIED)))))
+                .toList();
     }
 
     /** The values of a group; a default group has none. */

@@ -3,6 +3,7 @@ package io.gantry.control.services.engines.core;
 import io.gantry.control.services.engines.core.Roles.Replication;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class Failover {
     /** Longer than one probe may take, so that one slow answer decides nothing. */
     static final long MAX_SILENCE_MILLIS = 6_000;
+
+    /** Longer than a snapshot may freeze a volume by default. */
+    private static final long MAX_UNFLUSHED_SECONDS = 90;
 
     private static final Pattern STAMP = Pattern.compile("([0-9]{9})-([0-9]{15})-([0-9]{1,9})");
 
@@ -35,27 +39,28 @@ public final class Failover {
         Report primary = seen.primary();
         Report standby = seen.standby();
         // A primary that only the control plane cannot reach still serves.
-        boolean failed =
-                seen.downMillis() >= MAX_SILENCE_MILLIS
-                        && !standby.is("reaches_primary")
-                        && !seen.isFull();
+        boolean failed = seen.downMillis() >= MAX_SILENCE_MILLIS && !standby.is("reaches_primary");
         if (roles.replication() == Replication.IN_SYNC
                 && standby.is("following")
-                && (forced || failed)) {
+                && (forced
+                        || ((failed || primary.number("unflushed_seconds") > MAX_UNFLUSHED_SECONDS)
+                                && !seen.isFull()))) {
             return roles.promoted();
         }
-        if (!primary.is("ready")) {
+        if (!primary.is("ready") || roles.replication() == Replication.UNVERIFIED) {
             return roles;
         }
         if (roles.replication() != Replication.ASYNCHRONOUS
-                && (!wantsStandby || seen.unreplicatedMillis() >= MAX_SILENCE_MILLIS)) {
+                && (!wantsStandby
+                        || standbyLost
+                        || seen.unreplicatedMillis() >= MAX_SILENCE_MILLIS)) {
             return roles.with(Replication.ASYNCHRONOUS);
         }
         if (!primary.text("configured").equals(server.stamp())) {
             return roles;
         }
         return switch (roles.replication()) {
-            case IN_SYNC -> roles;
+            case IN_SYNC, UNVERIFIED -> roles;
             // A standby that has this stamp no longer discards its data for a new copy.
             case CATCHING_UP ->
                     primary.is("synchronized")
@@ -76,13 +81,31 @@ public final class Failover {
     }
 
     /**
+     * The server once each member has answered or is gone for good; until then it stays unverified.
+     */
+    public static Server verify(
+            Server server, Observation seen, boolean primaryGone, boolean standbyGone) {
+        if (!(primaryGone || seen.primary().values().containsKey("accepted"))
+                || !(standbyGone || seen.standby().values().containsKey("accepted"))) {
+            return server;
+        }
+        if (highestStamp(seen).compareTo(server.stamp()) > 0) {
+            return Objects.requireNonNullElse(adopt(server, seen), server);
+        }
+        return server.with(server.roles().with(Replication.ASYNCHRONOUS));
+    }
+
+    private static String highestStamp(Observation seen) {
+        return Collections.max(
+                List.of(seen.primary().text("accepted"), seen.standby().text("accepted")));
+    }
+
+    /**
      * Takes the roles from a member that was told more than a restored control plane remembers;
      * null if there is none.
      */
     public static @Nullable Server adopt(Server server, Observation seen) {
-        String highest =
-                Collections.max(
-                        List.of(seen.primary().text("accepted"), seen.standby().text("accepted")));
+        String highest = highestStamp(seen);
         Matcher stamp = STAMP.matcher(highest);
         if (!stamp.matches() || highest.compareTo(server.stamp()) <= 0) {
             return null;

@@ -19,7 +19,12 @@ public record Roles(int epoch, int primary, int standby, int lastMember, Replica
         /** Commits are to wait for the standby, which may lack earlier ones. */
         CATCHING_UP,
         /** The standby has every acknowledged commit, and may be promoted. */
-        IN_SYNC
+        IN_SYNC,
+        /**
+         * The control plane has lost history. No member is told anything until both have said what
+         * they know.
+         */
+        UNVERIFIED
     }
 
     public List<Integer> members() {

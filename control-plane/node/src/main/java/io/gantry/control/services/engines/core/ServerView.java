@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record ServerView(State state, ServerSpec spec) {
     public static final String AVAILABLE = "available";
     public static final String STOPPED = "stopped";
+    public static final String INCOMPATIBLE = "incompatible-parameters";
 
     /** Null before the leader has seen the spec, and after the deletion. */
     public @Nullable Resource<Server> row() {
@@ -48,7 +49,19 @@ public record ServerView(State state, ServerSpec spec) {
 
     /** Whether the server has reached its spec. */
     public boolean isApplied() {
-        return server().status().applied().equals(spec.fingerprint());
+        return server().status().applied().equals(spec.fingerprint())
+                && (spec.intent().goal() != Intent.Goal.STOPPED || isStopped());
+    }
+
+    /** Whether no member has a task, or can get one. */
+    public boolean isStopped() {
+        return Stream.of(primary(), standby())
+                .allMatch(
+                        member -> {
+                            var service = member.service();
+                            return member.task() == null
+                                    && (service == null || service.desiredCount() == 0);
+                        });
     }
 
     /** The status as the APIs of AWS name it. */
@@ -58,7 +71,7 @@ public record ServerView(State state, ServerSpec spec) {
         if (intent.goal() != Intent.Goal.RUNNING) {
             return isApplied() && !intent.deleting() ? STOPPED : intent.activity();
         }
-        if (fault != null) {
+        if (fault != null && (isApplied() || !fault.equals(INCOMPATIBLE))) {
             return fault;
         }
         if (isApplied()) {

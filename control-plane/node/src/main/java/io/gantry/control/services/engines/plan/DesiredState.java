@@ -39,7 +39,8 @@ public final class DesiredState {
 
     /** Whether the server's stamp stands for what {@link #render} gives. */
     public static boolean isCommitted(ServerView view, long nowMillis) {
-        return view.server().told().equals(digest(view, view.server(), nowMillis));
+        return view.server().roles().replication() != Roles.Replication.UNVERIFIED
+                && view.server().told().equals(digest(view, view.server(), nowMillis));
     }
 
     private static SortedMap<String, Object> variables(ServerView view, Server server) {

@@ -217,6 +217,19 @@ public final class Provisioning {
                             volume.spec().toBuilder().size(spec.storage().sizeGib()).build()));
         }
         secure(member);
+        if (volume != null
+                && volume.attached()
+                && volume.data().status() == EbsVolume.Status.READY) {
+            commands.addAll(drainSnapshotDeletions(member));
+        }
+    }
+
+    /** No user can see or delete the snapshots that moved a volume. */
+    private List<Snapshots.Delete> drainSnapshotDeletions(Member member) {
+        return EbsState.snapshotsOf(state, member.volumeId())
+                .filter(row -> row.tags().containsKey(SnapshotPlan.FINAL_TAG))
+                .map(row -> new Snapshots.Delete(row.id()))
+                .toList();
     }
 
     private void secure(Member member) {
@@ -258,9 +271,7 @@ public final class Provisioning {
                 && EbsState.snapshotsOf(state, member.volumeId())
                         .noneMatch(row -> row.model().pending())) {
             var deletions = new ArrayList<Command>(List.of(new Volumes.Delete(member.volumeId())));
-            EbsState.snapshotsOf(state, member.volumeId())
-                    .filter(row -> row.tags().containsKey(SnapshotPlan.FINAL_TAG))
-                    .forEach(row -> deletions.add(new Snapshots.Delete(row.id())));
+            deletions.addAll(drainSnapshotDeletions(member));
             commands.add(Command.Atomic.of(deletions));
         }
     }

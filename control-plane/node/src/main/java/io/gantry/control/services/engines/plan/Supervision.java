@@ -86,6 +86,10 @@ public final class Supervision {
         Server server = view.server();
         ServerSpec spec = view.spec();
         Roles roles = server.roles();
+        if (roles.replication() == Replication.UNVERIFIED) {
+            return Failover.verify(
+                    server, seen, view.primary().isLost(0), view.standby().isLost(0));
+        }
         Server adopted = Failover.adopt(server, seen);
         if (adopted != null) {
             return adopted;
@@ -123,20 +127,15 @@ public final class Supervision {
 
     private static Server.Status stopping(ServerView view) {
         Server.Status old = view.server().status();
-        boolean stopped =
-                view.spec().intent().goal() == Intent.Goal.STOPPED
-                        && Stream.of(view.primary(), view.standby())
-                                .allMatch(
-                                        member -> {
-                                            var service = member.service();
-                                            return member.task() == null
-                                                    && (service == null
-                                                            || service.desiredCount() == 0);
-                                        });
+        boolean stopped = view.spec().intent().goal() == Intent.Goal.STOPPED && view.isStopped();
         String message =
                 view.primary().task() != null
                         ? view.primary().obstacle()
                         : view.standby().task() != null ? view.standby().obstacle() : null;
+        if (view.spec().intent().goal() == Intent.Goal.STOPPED
+                && view.primary().isLost(Long.MAX_VALUE)) {
+            message = "Its data cannot be reached, so there can be no final snapshot.";
+        }
         return new Server.Status(
                 stopped ? view.spec().fingerprint() : "", null, message, false, old.hadStandby());
     }
@@ -158,14 +157,18 @@ public final class Supervision {
                         : old.applied();
         String fault = null;
         String message = complaint;
-        if (seen.isFull()) {
+        if (server.roles().replication() == Replication.UNVERIFIED) {
+            fault = primary.is("ready") ? null : "rebooting";
+            message =
+                    "The control plane was restored, and waits for both members. Deregister a worker that is gone.";
+        } else if (seen.isFull()) {
             fault = "storage-full";
             message = "The volume is full. Allocate more storage.";
         } else if (!primary.text("failure").isEmpty()) {
             fault = "failed";
             message = primary.text("failure");
-        } else if (!primary.text("rejection").isEmpty()) {
-            fault = "incompatible-parameters";
+        } else if (current && !primary.text("rejection").isEmpty()) {
+            fault = ServerView.INCOMPATIBLE;
             message = primary.text("rejection");
         } else if (!primary.is("ready")) {
             Task task = view.primary().task();
@@ -179,7 +182,8 @@ public final class Supervision {
                             .filter(text -> text != null && !text.isEmpty())
                             .findFirst()
                             .orElse(null);
-        } else if (wantsStandby && !inSync) {
+        }
+        if (message == null && wantsStandby && !inSync && server.initialized()) {
             message =
                     ("The standby is not in sync, so there can be no failover. "
                                     + Objects.requireNonNullElse(

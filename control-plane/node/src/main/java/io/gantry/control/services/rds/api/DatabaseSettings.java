@@ -110,6 +110,10 @@ final class DatabaseSettings {
         if (RequestMembers.text(request, "EngineVersion").isEmpty()) {
             next.engineVersion(before.engineVersion());
         }
+        // A maximum that equals the size turns autoscaling off.
+        if (next.build().allocatedStorage().equals(next.build().maxAllocatedStorage())) {
+            next.maxAllocatedStorage(null);
+        }
         var logs = new TreeSet<>(next.build().enableCloudwatchLogsExports());
         logs.addAll(
                 RequestMembers.texts(request, "CloudwatchLogsExportConfiguration.EnableLogTypes"));

@@ -105,10 +105,7 @@ final class DatabaseViews {
                         .masterUserSecret(secret(scope, row.model()))
                         .pendingModifiedValues(PendingModifiedValues.builder().build())
                         .dbInstancePort(0);
-        // A maximum that equals the size turns autoscaling off.
-        if (shared.allocatedStorage().equals(own.maxAllocatedStorage())) {
-            view.maxAllocatedStorage(null);
-        }
+
         String host =
                 server.host(
                         !Check.present(holder.data(), row.id())

@@ -21,6 +21,7 @@ import io.gantry.control.services.engines.api.ServerRequests;
 import io.gantry.control.services.engines.core.ServerView;
 import io.gantry.control.services.rds.core.RdsEngine;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -189,6 +190,40 @@ public final class RdsOperations {
     }
 
     private static void configures(Operation<?> operation) {
+        boolean ofCluster = operation.name().contains("Cluster");
+        operation
+                .on((ofCluster ? CLUSTER_PARAMETER_GROUPS : PARAMETER_GROUPS).kind().resource())
+                .on(OPTION_GROUPS.resource())
+                .passesRoles("rds.amazonaws.com");
+        if (!operation.name().startsWith("Modify")) {
+            operation.on(SUBNET_GROUPS.kind().resource());
+        }
+        ServerRequests.conditions(
+                operation,
+                Map.of(
+                        "rds:DatabaseClass",
+                        "DBInstanceClass",
+                        "rds:DatabaseEngine",
+                        "Engine",
+                        "rds:DatabaseName",
+                        ofCluster ? "DatabaseName" : "DBName",
+                        "rds:StorageSize",
+                        "AllocatedStorage",
+                        "rds:MultiAz",
+                        "MultiAZ",
+                        "rds:PubliclyAccessible",
+                        "PubliclyAccessible"));
+        if (operation.name().startsWith("Create")) {
+            Stream.of("StorageEncrypted", "ManageMasterUserPassword")
+                    .forEach(
+                            member ->
+                                    operation.condition(
+                                            "rds:" + member,
+                                            request ->
+                                                    Boolean.TRUE.equals(
+                                                            RequestMembers.valueOf(
+                                                                    request, member))));
+        }
         ServerRequests.only(
                 operation.otherMembers(DatabaseSettings.MEMBERS), "NetworkType", "IPV4");
     }

@@ -102,6 +102,7 @@ public final class Backups {
                 enabled
                         && server.row() != null
                         && server.server().initialized()
+                        && !server.primary().isLost(nowMillis)
                         && server.spec().intent().goal() == Intent.Goal.RUNNING;
         for (Resource<DbSnapshot> row : automated) {
             boolean abandoned =

@@ -151,7 +151,9 @@ public final class DatabaseLifecycle implements ServerOwner {
         Database database = row.model();
         var stored = EbsState.SNAPSHOTS.find(server.state(), old.ebsId());
         if (stored == null) {
-            return List.of(Backups.start(server, snapshot));
+            return server.primary().isLost(nowMillis)
+                    ? List.of()
+                    : List.of(Backups.start(server, snapshot));
         }
         if (stored.model().completed()) {
             return List.of(

@@ -6,9 +6,9 @@ else
     server=mysqld client=mysql load_zones=mysql_tzinfo_to_sql reload_tls='ALTER INSTANCE RELOAD TLS'
 fi
 
-# The server's own root has no password, and can connect only through the socket.
+# Gantry's own user has no password, and can connect only through the socket.
 sql() {
-    timeout 120 $client --no-defaults --socket="$run/socket" --user=root --connect-timeout=2 --batch --skip-column-names \
+    timeout 120 $client --no-defaults --socket="$run/socket" --user=rdsadmin --connect-timeout=2 --batch --skip-column-names \
         --init-command="SET sql_mode = 'NO_BACKSLASH_ESCAPES', sql_log_off = 1, autocommit = 1, lock_wait_timeout = 5" "$@"
 }
 
@@ -25,7 +25,15 @@ as_options() {
     done <<<"$1"
 }
 
+name_case() {
+    grep '^lower_case_table_names=' <<<"$1" || echo "${2:-lower_case_table_names=0}"
+}
+
 accepts_parameters() {
+    if [ -d /data/db ] && [ "$(name_case "$parameters" "$(content /data/name-case)")" != "$(content /data/name-case)" ]; then
+        echo 'lower_case_table_names is fixed when a database is created.'
+        return 1
+    fi
     as_options "$parameters" >"$run/candidate.conf"
     if [ $server = mysqld ]; then
         mysqld --defaults-file="$run/candidate.conf" --validate-config
@@ -35,6 +43,7 @@ accepts_parameters() {
 }
 
 write_configuration() {
+    if [ ! -d /data/db ]; then name_case "$1" | store /data/name-case || return; fi
     cat <<END
 [mysqld]
 innodb_buffer_pool_size=$((memory_mib / 2))M
@@ -42,6 +51,7 @@ max_connections=$((memory_mib / 12))
 performance_schema=0
 character_set_server=utf8mb4
 $(as_options "$1")
+$(content /data/name-case)
 datadir=/data/db
 tmpdir=/data/tmp
 port=$port
@@ -67,11 +77,17 @@ create_system_tables() {
     fi
 }
 
+# The master user can change any account, so each start restores this one. Clients connect only after the file has run.
 launch() {
     rm -rf /data/tmp "$run"/socket* && mkdir /data/tmp
     require_data create_system_tables
-    content /data/parameters >"$run/started"
-    exec $server --defaults-file="$run/engine.conf"
+    cat >"$run/init.sql" <<END
+CREATE USER IF NOT EXISTS rdsadmin@localhost;
+ALTER USER rdsadmin@localhost IDENTIFIED BY '' ACCOUNT UNLOCK;
+GRANT ALL ON *.* TO rdsadmin@localhost WITH GRANT OPTION;
+$(content /data/globals.sql)
+END
+    exec $server --defaults-file="$run/engine.conf" --init-file="$run/init.sql"
 }
 
 create_master() {
@@ -88,19 +104,23 @@ END
 
 # A variable that is read-only, or no longer set, changes with the next start.
 set_variables() {
-    local line value complaint current
+    local line value complaint current globals=''
     current=$(content /data/parameters)
     rm -f "$run/pending"
     while read -r line; do
         value=${line#*=}
         if [[ ! $value =~ ^[0-9]+(\.[0-9]+)?$ ]]; then value="'${value//\'/\'\'}'"; fi
-        if [ -z "$line" ] || complaint=$(sql -e "SET GLOBAL ${line%%=*} = $value" 2>&1); then continue; fi
-        if [ "${line%%=*}" = time_zone ]; then
-            echo "The engine rejects the parameters: ${complaint##*$'\n'}" >"$run/rejection"
+        if [ -z "$line" ]; then continue; fi
+        if complaint=$(sql -e "SET GLOBAL ${line%%=*} = $value" 2>&1); then
+            if [[ $line =~ ^(time_zone|character_set_|collation_) ]]; then globals+="SET GLOBAL ${line%%=*} = $value;"$'\n'; fi
+        elif [[ $complaint =~ ERROR\ (1115|1231|1232|1273|1298) && ! -f $run/rejection ]]; then
+            revert_parameters "${complaint##*$'\n'}"
+            return 1
         elif ! grep -qxF -- "$line" "$run/started"; then
             touch "$run/pending"
         fi
     done <<<"$current"
+    printf '%s' "$globals" | store /data/globals.sql
     while read -r line; do
         if [[ -n $line && $'\n'$current != *$'\n'"${line%%=*}="* ]]; then touch "$run/pending"; fi
     done <<<"$(content "$run/started")"

@@ -21,7 +21,7 @@ content() {
 
 fail() {
     echo "$1" | tee "$run/failure" >&2
-    exit 1
+    exit 3
 }
 
 find_newest() {
@@ -48,8 +48,7 @@ prepare() {
     printf '%s' "$authority" >"$run/authority.crt"
     printf '%s' "$certificate" >"$run/server.crt"
     printf '%s' "$private_key" >"$run/server.key"
-    rm -f "$run/rejection"
-    if [ "$parameters" != "$(content /data/parameters)" ]; then
+    if [ ! -f "$run/rejection" ] && [ "$parameters" != "$(content /data/parameters)" ]; then
         if complaint=$(accepts_parameters 2>&1); then
             printf '%s' "$parameters" | store /data/parameters
         else
@@ -57,6 +56,27 @@ prepare() {
         fi
     fi
     write_configuration "$(content /data/parameters)" >"$run/engine.new" && mv "$run/engine.new" "$run/engine.conf"
+}
+
+# Some values fail only when they are used. Goes back to those with which the engine last started.
+revert_parameters() {
+    echo "The engine rejects the parameters: $1" >"$run/rejection"
+    content /data/parameters.started | store /data/parameters
+    prepared=
+}
+
+uptime_seconds() {
+    local text
+    text=$(</proc/uptime)
+    echo "${text%%.*}"
+}
+
+# An engine still answers from memory while its disk hangs.
+watch_disk() {
+    while true; do
+        uptime_seconds >"$run/flushed"
+        until sleep 5 && echo 1<>/data/heartbeat && sync /data/heartbeat; do :; done 2>/dev/null
+    done
 }
 
 is_launching() {
@@ -84,7 +104,7 @@ accept() {
         stop_engine
     fi
     stamp=$newest prepared=
-    rm -f "$run/configured"
+    rm -f "$run/configured" "$run/rejection"
     for file in "$run"/desired/*; do
         if [[ ${file##*/} < $stamp ]]; then rm -f "$file"; fi
     done
@@ -92,16 +112,24 @@ accept() {
 
 reconcile() {
     if [ -n "$engine" ] && ! kill -0 "$engine" 2>/dev/null; then
+        wait "$engine"
+        if [ $? = 1 ] && [ -n "$starting" ] && [ "$(content /data/parameters)" != "$(content /data/parameters.started)" ]; then
+            revert_parameters 'it did not start with them; see its log.'
+        fi
         stop_engine
         echo 'The engine has exited and is restarted; see its log.' | tee "$run/problem"
         sleep 2
     fi
     if [ -z "$prepared" ]; then prepare && prepared=true || return; fi
     if [ -z "$engine" ]; then
+        content /data/parameters >"$run/started"
+        watch_disk &
         launch &
-        engine=$!
+        engine=$! starting=true
     elif [ ! -f "$run/configured" ]; then
         if configure; then
+            if [ -n "$starting" ] && [ ! -f "$run/rejection" ]; then store /data/parameters.started <"$run/started"; fi
+            starting=
             rm -f "$run/failure" "$run/problem"
             echo "$stamp" >"$run/configured"
         fi
@@ -111,8 +139,8 @@ reconcile() {
 }
 
 supervise() {
-    local engine='' stamp='' prepared='' role='' start=''
-    rm -f "$run/configured" "$run/idle"
+    local engine='' stamp='' prepared='' role='' start='' starting=''
+    rm -f "$run"/{configured,flushed,idle}
     mkfifo "$run/idle"
     trap 'stop_engine; exit 0' TERM INT
     while true; do
@@ -125,7 +153,9 @@ supervise() {
 
 report_usage() {
     local name value group=/sys/fs/cgroup
-    echo "free_bytes=$(($(stat -f -c '%a * %S' /data)))"
+    if value=$(stat -f -c '%a * %S' /data); then echo "free_bytes=$((value))"; fi
+    value=$(content "$run/flushed")
+    if [ -n "$value" ]; then echo "unflushed_seconds=$(($(uptime_seconds) - value))"; fi
     if [ -f $group/cpuacct/cpuacct.usage ]; then echo "cpu_micros=$(($(<$group/cpuacct/cpuacct.usage) / 1000))"; fi
     cat $group/{cpu,memory,memory/memory}.stat 2>/dev/null | while read -r name value; do
         case $name in

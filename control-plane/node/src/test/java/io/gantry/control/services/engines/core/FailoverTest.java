@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.wire.Fuzzer;
 import io.gantry.common.wire.Fuzzing;
+import io.gantry.control.TestNode;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.kernel.state.Transitions;
 import io.gantry.control.services.engines.core.Roles.Replication;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -142,5 +148,52 @@ final class FailoverTest {
                     assertThat(seen.primary().values().values())
                             .allMatch(value -> value.matches("\\p{Print}*"));
                 });
+    }
+
+    @Test
+    void promotesWhenThePrimarysDiskHangs() {
+        assertThat(
+                        next(
+                                        Replication.IN_SYNC,
+                                        seen(
+                                                1,
+                                                PRIMARY + " streaming=true unflushed_seconds=100",
+                                                STANDBY + " reaches_primary=true"))
+                                .primary())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void afterLostHistoryNoPrimaryIsReleasedUntilBothMembersHaveAnswered() {
+        Server unverified = server(Replication.UNVERIFIED);
+        String old = PRIMARY + " accepted=" + STAMP;
+        assertThat(Failover.verify(unverified, seen(99, old, ""), false, false))
+                .isEqualTo(unverified);
+        assertThat(
+                        Failover.verify(
+                                        unverified,
+                                        seen(1, old, "accepted=000000004-000000000000080-2"),
+                                        false,
+                                        false)
+                                .roles()
+                                .primary())
+                .isEqualTo(2);
+        assertThat(Failover.verify(unverified, seen(1, old, ""), false, true))
+                .isEqualTo(server(Replication.ASYNCHRONOUS));
+    }
+
+    @Test
+    void aRestoreAndARecoveryDistrustTheRoles() {
+        var node = new TestNode();
+        node.submit(
+                new ResourceCommands.PutResource(Resource.of("s", server(Replication.IN_SYNC))));
+        State state = node.context.replica().state();
+        for (State each :
+                List.of(
+                        Transitions.recovered(state),
+                        Transitions.apply(state.asRestored(), new Command.Tick(), 0).state())) {
+            assertThat(EngineState.SERVERS.find(each, "s").model())
+                    .isEqualTo(server(Replication.UNVERIFIED));
+        }
     }
 }

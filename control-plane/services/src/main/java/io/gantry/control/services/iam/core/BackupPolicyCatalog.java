@@ -7,7 +7,8 @@ import java.util.List;
 /** The AWS managed policies of AWS Backup, with their actions on the services that Gantry has. */
 final class BackupPolicyCatalog {
     private static final String DESCRIBE =
-            "ec2:DescribeVolumes DescribeSnapshots DescribeTags DescribeAvailabilityZones elasticfilesystem:DescribeFileSystems DescribeTags";
+            "ec2:DescribeVolumes DescribeSnapshots DescribeTags DescribeAvailabilityZones elasticfilesystem:DescribeFileSystems DescribeTags"
+                    + " rds:DescribeDBInstances DescribeDBSnapshots ListTagsForResource";
     private static final Allow LIST_RESOURCES = Allow.of(DESCRIBE, "iam:ListRoles GetRole");
     private static final Allow PASS_ROLE =
             Allow.of("iam:PassRole")
@@ -23,12 +24,14 @@ final class BackupPolicyCatalog {
                         Allow.of(
                                 DESCRIBE,
                                 "elasticfilesystem:Backup ec2:CreateSnapshot DeleteSnapshot"),
+                        Allow.of("rds:CreateDBSnapshot AddTagsToResource"),
                         Allow.of("ec2:CreateTags").on("arn:aws:ec2:*::snapshot/*")),
                 policy(
                         "service-role/AWSBackupServiceRolePolicyForRestores",
                         Allow.of(
                                 DESCRIBE,
                                 "ec2:CreateVolume DeleteVolume elasticfilesystem:Restore CreateFileSystem DeleteFileSystem TagResource"),
+                        Allow.of("rds:RestoreDBInstanceFromDBSnapshot AddTagsToResource"),
                         Allow.of("ec2:CreateTags")
                                 .when("StringEquals", "ec2:CreateAction", "CreateVolume")),
                 policy(

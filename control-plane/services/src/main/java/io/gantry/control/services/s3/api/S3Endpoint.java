@@ -199,4 +199,9 @@ public final class S3Endpoint implements TransferEndpoint {
                         download.length(),
                         out -> download.writeTo(node.contents(account, account), out));
     }
+
+    @Override
+    public boolean isAwsApi() {
+        return true;
+    }
 }

@@ -80,6 +80,7 @@ public final class CacheTypes {
                                 throw new ResourceException("Gantry supports only " + name + "=1.");
                             }
                         });
+        Calls.rejectChanges(context, "UserGroupIds", "NodeGroupConfiguration");
         Properties changes =
                 context.changes(
                         Map.of("SecurityGroupIds", List.of(), "TransitEncryptionEnabled", false));

@@ -9,6 +9,7 @@ import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import java.util.Locale;
 import java.util.Map;
 import software.amazon.awssdk.core.SdkPojo;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Calls the operations on one type of resource, which RDS and ElastiCache name regularly.
@@ -68,11 +69,14 @@ record Calls(Class<?> models, String noun, String nameMember, String arnType, St
                                 .forEach(value -> context.setAttribute(name, value.toString())));
     }
 
-    /** Whether a status is {@code available}; throws for one that does not end by itself. */
+    /**
+     * Whether a status is {@code available} or {@code stopped}; throws for one that does not end by
+     * itself.
+     */
     static boolean isAvailable(SdkPojo described) {
         String status =
                 RequestMembers.text(described, "DBInstanceStatus", "CacheClusterStatus", "Status");
-        if (status.matches("failed|incompatible-parameters|stopped|deleting")) {
+        if (status.matches("failed|incompatible-parameters|deleting")) {
             throw new ResourceException(
                     ("Its status is "
                                     + status
@@ -80,7 +84,7 @@ record Calls(Class<?> models, String noun, String nameMember, String arnType, St
                                     + RequestMembers.text(described, "StatusInfos.Message"))
                             .strip());
         }
-        return status.equals("available");
+        return status.matches("available|stopped");
     }
 
     String arn(ResourceContext context) {
@@ -117,5 +121,15 @@ record Calls(Class<?> models, String noun, String nameMember, String arnType, St
                             describe(context);
                             return false;
                         });
+    }
+
+    /** Rejects changes that only a creation takes, and which the modification would leave out. */
+    static void rejectChanges(ResourceContext context, String... names) {
+        for (String name : names) {
+            JsonNode value = context.properties().json().path(name);
+            if (context.changed(name) && !(value.isEmpty() && value.asString("").isEmpty())) {
+                throw new ResourceException("Gantry does not support " + name + '.');
+            }
+        }
     }
 }

@@ -168,6 +168,11 @@ public final class RdsTypes {
     }
 
     private static void modify(ResourceContext context, Calls calls) {
+        Calls.rejectChanges(
+                context,
+                "GlobalClusterIdentifier",
+                "ReplicationSourceIdentifier",
+                "AssociatedRoles");
         Properties changes = context.changes(DEFAULTS);
         // A rollback cannot shrink a volume.
         if (changes.integer("AllocatedStorage") instanceof Integer wanted
