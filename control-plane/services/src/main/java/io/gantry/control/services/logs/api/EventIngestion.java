@@ -57,7 +57,7 @@ public final class EventIngestion {
         List<LogEvent> events = batch.accepted();
         long offset = offset(context, batch);
         int duplicates = stream.duplicates(offset, events.size());
-        if (duplicates < events.size()) {
+        if (duplicates < events.size() && context.earlierReply() == null) {
             SegmentCodec.Encoded encoded = SegmentCodec.encode(events);
             throwIfRejected(
                     LogTransitions.validateCapacity(
@@ -66,19 +66,23 @@ public final class EventIngestion {
             throwIfRejected(
                     shares.validate(
                             context.node().replica().state(), account, encoded.bytes().length));
-            // No call token: it would add a row to the state for each batch.
+            var append =
+                    new LogCommands.AppendEvents(
+                            stream.group(),
+                            stream.name(),
+                            offset,
+                            events.size(),
+                            events.getFirst().timestampMillis(),
+                            events.getLast().timestampMillis(),
+                            write(account, encoded),
+                            quotaBytes);
+            // A call token adds a row to the state, so only a service has one: a new leader repeats
+            // its calls.
+            boolean ofService = context.caller().identity().accessKey().endsWith(".amazonaws.com");
             throwIfRejected(
-                    context.log()
-                            .commitUnconditionally(
-                                    new LogCommands.AppendEvents(
-                                            stream.group(),
-                                            stream.name(),
-                                            offset,
-                                            events.size(),
-                                            events.getFirst().timestampMillis(),
-                                            events.getLast().timestampMillis(),
-                                            write(account, encoded),
-                                            quotaBytes)));
+                    ofService
+                            ? context.log().commit(append)
+                            : context.log().commitUnconditionally(append));
             MetricFilters.apply(context, stream.group(), events.subList(duplicates, events.size()));
         }
         return PutLogEventsResponse.builder()
