@@ -64,18 +64,17 @@ final class DatabaseExampleIT {
                 () -> curl("/visits", "-b", "session=a"),
                 visits -> visits.matches("[3-9]"));
 
+        String container = db.containers("notes").getFirst();
         for (String node : List.of("n1", "n2", "n3")) {
             db.gantry("kill", node);
         }
-        db.sh(
-                "docker exec $1 sh -c 'kill -KILL $(head -n 1 /data/db/postmaster.pid)'",
-                db.sh("docker ps -q -f label=com.amazonaws.ecs.container-name=postgres"));
+        db.sh("docker exec $1 sh -c 'kill -KILL $(head -n 1 /data/db/postmaster.pid)'", container);
         awaitNotes("first\nsecond");
         db.gantry("up");
 
         restoreOnNewWorkers();
         terraform.destroy();
-        assertThat(db.sh("docker ps -q -f label=gantry.settings; aws secretsmanager list-secrets"))
+        assertThat(db.sh("aws ec2 describe-network-interfaces; aws secretsmanager list-secrets"))
                 .isEmpty();
     }
 

@@ -21,6 +21,14 @@ final class MultiAzIT {
     private static final int FAILOVERS = 20;
 
     /**
+     * "docker unpause" hangs if the pause met a command that was starting. Some processes end
+     * meanwhile.
+     */
+    private static final String PAUSE = "kill -STOP $(docker top $1 -o pid | tail -n +2) || true";
+
+    private static final String RESUME = PAUSE.replace("STOP", "CONT");
+
+    /**
      * One call finds the primary by its name, and the other keeps calling the first address that it
      * saw work.
      */
@@ -73,7 +81,7 @@ final class MultiAzIT {
                         .filter(each -> !each.equals(primary))
                         .findAny()
                         .orElseThrow();
-        db.sh("docker pause $1", standby);
+        db.sh(PAUSE, standby);
         assertThat(
                         db.sh(
                                 "docker exec -e \"PGPASSWORD=$2\" $1 timeout 200 psql -h 127.0.0.1 -U app shop -c 'INSERT INTO t DEFAULT VALUES'",
@@ -83,7 +91,7 @@ final class MultiAzIT {
         assertThat(db.describe(NAME).statusInfos())
                 .as("a commit without the standby is announced first")
                 .isNotEmpty();
-        db.sh("docker unpause $1", standby);
+        db.sh(RESUME, standby);
         db.await(NAME, "available");
         db.rds.rebootDBInstance(r -> r.dbInstanceIdentifier(NAME).forceFailover(true));
         db.await(NAME, "available");
@@ -179,7 +187,7 @@ final class MultiAzIT {
             db.sh(
                     fault.equals("partition")
                             ? inNetwork + "ip route add blackhole $2"
-                            : "docker " + fault + " $1",
+                            : fault.equals("pause") ? PAUSE : "docker kill $1",
                     primary,
                     successor);
 
@@ -205,9 +213,7 @@ final class MultiAzIT {
                             .toMillis());
             if (!fault.equals("kill")) {
                 db.sh(
-                        fault.equals("pause")
-                                ? "docker unpause $1"
-                                : inNetwork + "ip route del blackhole $2",
+                        fault.equals("pause") ? RESUME : inNetwork + "ip route del blackhole $2",
                         primary,
                         successor);
             }

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.backup.BackupClient;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.rds.RdsClient;
@@ -240,5 +241,42 @@ final class RdsTest {
                                 rds.deleteDBCluster(
                                         r -> r.dbClusterIdentifier("c").skipFinalSnapshot(true)))
                 .hasMessageContaining("still has");
+    }
+
+    @Test
+    void awsBackupRestoresAnInstanceAndOwnsItsSnapshot() {
+        String arn = create(r -> r.backupRetentionPeriod(0).port(7000)).dbInstanceArn();
+        TestServers.initialize(node);
+        var backup = node.client(BackupClient.builder());
+        String role = "arn:aws:iam::123456789012:role/backup";
+        backup.createBackupVault(r -> r.backupVaultName("vault"));
+        String job =
+                backup.startBackupJob(
+                                r -> r.backupVaultName("vault").iamRoleArn(role).resourceArn(arn))
+                        .backupJobId();
+        node.time.advance(Duration.ofSeconds(10));
+        String point = backup.describeBackupJob(r -> r.backupJobId(job)).recoveryPointArn();
+        assertThatThrownBy(() -> rds.deleteDBSnapshot(r -> r.dbSnapshotIdentifier(point)))
+                .hasMessageContaining("in use");
+        backup.startRestoreJob(
+                r ->
+                        r.recoveryPointArn(point)
+                                .iamRoleArn(role)
+                                .metadata(Map.of("DBInstanceIdentifier", "copy")));
+        node.time.advance(Duration.ofSeconds(10));
+        assertThat(
+                        rds.describeDBInstances(r -> r.dbInstanceIdentifier("copy"))
+                                .dbInstances()
+                                .getFirst()
+                                .endpoint()
+                                .port())
+                .isEqualTo(7000);
+        assertThat(backup.listRestoreJobs(_ -> {}).restoreJobs().getFirst().createdResourceArn())
+                .endsWith(":db:copy");
+        rds.deleteDBInstance(r -> r.dbInstanceIdentifier("copy").skipFinalSnapshot(true));
+        node.time.advance(Duration.ofSeconds(10));
+        backup.deleteRecoveryPoint(r -> r.backupVaultName("vault").recoveryPointArn(point));
+        node.time.advance(Duration.ofSeconds(10));
+        assertThat(rds.describeDBSnapshots().dbSnapshots()).isEmpty();
     }
 }

@@ -16,6 +16,7 @@ import io.gantry.control.services.backup.core.AwsBackupState;
 import io.gantry.control.services.backup.core.PlanRow;
 import io.gantry.control.services.backup.core.RecoveryPointRow;
 import java.util.List;
+import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.backup.model.BackupVaultListMember;
 import software.amazon.awssdk.services.backup.model.ListTagsRequest;
@@ -43,6 +44,9 @@ public final class BackupResources {
     private static final ApiResource<RecoveryPointRow> SNAPSHOT =
             points("ec2:snapshot", "snapshot/").arnWithoutAccount().listing(_ -> false);
 
+    private static final ApiResource<RecoveryPointRow> DB_SNAPSHOT =
+            points("rds:snapshot", "snapshot:").listing(_ -> false);
+
     private BackupResources() {}
 
     private static ApiResource<RecoveryPointRow> points(String type, String prefix) {
@@ -53,7 +57,7 @@ public final class BackupResources {
     }
 
     public static void declare(ServiceApi service) {
-        var tags = new TagHandlers(List.of(POINT, SNAPSHOT, VAULT, PLAN));
+        var tags = new TagHandlers(List.of(POINT, SNAPSHOT, DB_SNAPSHOT, VAULT, PLAN));
         tags.on(service.writeVoid(TagResourceRequest.class, tags::tag));
         tags.on(service.writeVoid(UntagResourceRequest.class, tags::untag));
         tags.on(service.read(ListTagsRequest.class, tags::list));
@@ -65,7 +69,7 @@ public final class BackupResources {
 
     /** Needs its action on the request's recovery point. */
     static Operation<?> onPoint(Operation<?> operation) {
-        for (var type : List.of(POINT, SNAPSHOT)) {
+        for (var type : List.of(POINT, SNAPSHOT, DB_SNAPSHOT)) {
             operation.on(
                     type,
                     (_, request) ->
@@ -81,6 +85,9 @@ public final class BackupResources {
     }
 
     private static ApiResource<RecoveryPointRow> typeOf(SdkPojo request) {
-        return SNAPSHOT.isArn(RequestMembers.text(request, "RecoveryPointArn")) ? SNAPSHOT : POINT;
+        return Stream.of(SNAPSHOT, DB_SNAPSHOT)
+                .filter(type -> type.isArn(RequestMembers.text(request, "RecoveryPointArn")))
+                .findAny()
+                .orElse(POINT);
     }
 }
