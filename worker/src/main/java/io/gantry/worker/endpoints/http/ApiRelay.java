@@ -138,7 +138,7 @@ public final class ApiRelay {
                             }
                         });
         if (request.headers().contains(HttpHeaders.EXPECT)) {
-            upstream.continueHandler(_ -> response.writeContinue()).sendHead();
+            upstream.continueHandler(_ -> response.writeContinue()).writeHead();
         }
         request.pipe().endOnFailure(false).to(upstream);
     }

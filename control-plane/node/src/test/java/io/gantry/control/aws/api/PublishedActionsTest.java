@@ -191,7 +191,7 @@ final class PublishedActionsTest {
                                         .replace("${Region}", TestNode.REGION)
                                         .replace("${Account}", TestNode.ACCOUNT))
                 // The recovery point of a volume is "snapshot/ID".
-                .map(format -> format.replace("${ResourceType}:", "(recovery-point:|snapshot/)"))
+                .map(format -> format.replace("${ResourceType}:", "(recovery-point:|snapshot[/:])"))
                 .map(format -> format.replace("*", ".*").replaceAll("\\$\\{\\w+}", ".*"))
                 .anyMatch(
                         pattern ->

@@ -107,16 +107,7 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
                         each -> handler.isReplacedBy(each, before.resolved(), input.resolved()))) {
             return next.beginUpdate(token, run.documents().write(input), previous(current, input));
         }
-        if (run.stack().operation().onFailure() == StackOperation.FailureMode.DO_NOTHING) {
-            throw new ResourceException(
-                    "Replacement type updates not supported on stack with disable-rollback.");
-        }
-        String name = handler.nameProperty();
-        if (name != null && written.has(name) && !changed.contains(name)) {
-            throw new ResourceException(
-                    "CloudFormation cannot update a stack when a custom-named resource requires replacing. Rename %s and update the stack again."
-                            .formatted(written.path(name).asString("")));
-        }
+        requireReplaceable(handler, written, changed);
         return next.beginCreate(token, run.documents().write(input));
     }
 
@@ -189,5 +180,19 @@ record ChangeStarter(PhaseRun run, ResourceRow row) {
                 importedId,
                 run.documents().writeAttributes(found.attributes()),
                 run.documents().write(input));
+    }
+
+    private void requireReplaceable(
+            ResourceHandler handler, ObjectNode written, List<String> changed) {
+        if (run.stack().operation().onFailure() == StackOperation.FailureMode.DO_NOTHING) {
+            throw new ResourceException(
+                    "Replacement type updates not supported on stack with disable-rollback.");
+        }
+        String name = handler.nameProperty();
+        if (name != null && written.has(name) && !changed.contains(name)) {
+            throw new ResourceException(
+                    "CloudFormation cannot update a stack when a custom-named resource requires replacing. Rename %s and update the stack again."
+                            .formatted(written.path(name).asString("")));
+        }
     }
 }

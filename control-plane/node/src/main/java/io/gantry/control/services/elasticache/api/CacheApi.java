@@ -202,18 +202,7 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
     private static Resource<Cache> configured(
             RequestContext context, SdkPojo request, Resource<Cache> row, List<Command> commands) {
         Cache old = row.model();
-        var next =
-                ModelCopy.into(old.settings().toBuilder(), request).authToken(null).tags(List.of());
-        RequestMembers.texts(request, "PreferredAvailabilityZone", "PreferredAvailabilityZones")
-                .forEach(next::preferredCacheClusterAZs);
-        var logs = new TreeMap<String, LogDeliveryConfigurationRequest>();
-        Stream.of(old.settings(), next.build())
-                .flatMap(each -> each.logDeliveryConfigurations().stream())
-                .forEach(each -> logs.put(String.valueOf(each.logTypeAsString()), each));
-        next.logDeliveryConfigurations(
-                logs.values().stream()
-                        .filter(each -> !Boolean.FALSE.equals(each.enabled()))
-                        .toList());
+        var next = merged(old, request);
         var given = next.build();
         INVALID.unless(JsonForm.of(given).length <= MAX_BYTES, "The settings exceed 8 KiB.");
         String engine = given.engine().toLowerCase(Locale.ROOT);
@@ -307,5 +296,21 @@ record CacheApi(RowKind<Cache> kind, @Nullable String dnsDomain) {
                         + new FieldCipher(context)
                                 .decrypt(row.model().passwords().master(), Passwords.BINDING)
                                 .split("\n", 2)[0];
+    }
+
+    private static CreateReplicationGroupRequest.Builder merged(Cache old, SdkPojo request) {
+        var next =
+                ModelCopy.into(old.settings().toBuilder(), request).authToken(null).tags(List.of());
+        RequestMembers.texts(request, "PreferredAvailabilityZone", "PreferredAvailabilityZones")
+                .forEach(next::preferredCacheClusterAZs);
+        var logs = new TreeMap<String, LogDeliveryConfigurationRequest>();
+        Stream.of(old.settings(), next.build())
+                .flatMap(each -> each.logDeliveryConfigurations().stream())
+                .forEach(each -> logs.put(String.valueOf(each.logTypeAsString()), each));
+        next.logDeliveryConfigurations(
+                logs.values().stream()
+                        .filter(each -> !Boolean.FALSE.equals(each.enabled()))
+                        .toList());
+        return next;
     }
 }

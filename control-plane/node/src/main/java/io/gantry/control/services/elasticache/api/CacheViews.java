@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.elasticache.model.CacheCluster;
 import software.amazon.awssdk.services.elasticache.model.CacheNode;
+import software.amazon.awssdk.services.elasticache.model.CreateReplicationGroupRequest;
 import software.amazon.awssdk.services.elasticache.model.Endpoint;
 import software.amazon.awssdk.services.elasticache.model.NodeGroup;
 import software.amazon.awssdk.services.elasticache.model.NodeGroupMember;
@@ -47,37 +48,18 @@ final class CacheViews {
                                 "rebooting",
                                 CacheState.isGroup(row) ? "modifying" : "rebooting cluster nodes");
         if (CacheState.isGroup(row)) {
-            var member =
+            return group(
+                    scope,
+                    row,
+                    settings,
+                    status,
                     NodeGroupMember.builder()
+                            .readEndpoint(endpoint)
+                            .preferredAvailabilityZone(zone)
                             .cacheClusterId(cluster)
                             .cacheNodeId(CacheState.NODE_ID)
                             .currentRole("primary")
-                            .readEndpoint(endpoint)
-                            .preferredAvailabilityZone(zone)
-                            .build();
-            return ModelCopy.into(ReplicationGroup.builder(), settings)
-                    .replicationGroupId(RowIds.name(row))
-                    .arn(CacheResources.GROUPS.resource().arn(scope, row))
-                    .description(settings.replicationGroupDescription())
-                    .status(status)
-                    .replicationGroupCreateTime(created)
-                    .memberClusters(cluster)
-                    .automaticFailover("disabled")
-                    .multiAZ("disabled")
-                    .clusterEnabled(false)
-                    .clusterMode("disabled")
-                    .dataTiering("disabled")
-                    .authTokenEnabled(cache.hasToken())
-                    .pendingModifiedValues(_ -> {})
-                    .nodeGroups(
-                            NodeGroup.builder()
-                                    .nodeGroupId(CacheState.NODE_ID)
-                                    .status(status)
-                                    .primaryEndpoint(endpoint)
-                                    .readerEndpoint(endpoint)
-                                    .nodeGroupMembers(member)
-                                    .build())
-                    .build();
+                            .build());
         }
         String applied = server.server().status().pendingRestart() ? "pending-reboot" : "in-sync";
         return ModelCopy.into(CacheCluster.builder(), settings)
@@ -111,6 +93,38 @@ final class CacheViews {
                                 .endpoint(endpoint)
                                 .customerAvailabilityZone(zone)
                                 .parameterGroupStatus(applied)
+                                .build())
+                .build();
+    }
+
+    private static ReplicationGroup group(
+            Scope scope,
+            Resource<Cache> row,
+            CreateReplicationGroupRequest settings,
+            String status,
+            NodeGroupMember member) {
+        Endpoint endpoint = member.readEndpoint();
+        return ModelCopy.into(ReplicationGroup.builder(), settings)
+                .replicationGroupId(RowIds.name(row))
+                .arn(CacheResources.GROUPS.resource().arn(scope, row))
+                .description(settings.replicationGroupDescription())
+                .status(status)
+                .replicationGroupCreateTime(Instant.ofEpochMilli(row.createdAtMillis()))
+                .memberClusters(member.cacheClusterId())
+                .automaticFailover("disabled")
+                .multiAZ("disabled")
+                .clusterEnabled(false)
+                .clusterMode("disabled")
+                .dataTiering("disabled")
+                .authTokenEnabled(row.model().hasToken())
+                .pendingModifiedValues(_ -> {})
+                .nodeGroups(
+                        NodeGroup.builder()
+                                .nodeGroupId(CacheState.NODE_ID)
+                                .status(status)
+                                .primaryEndpoint(endpoint)
+                                .readerEndpoint(endpoint)
+                                .nodeGroupMembers(member)
                                 .build())
                 .build();
     }

@@ -41,6 +41,11 @@ public record Roles(int epoch, int primary, int standby, int lastMember, Replica
     }
 
     public Roles promoted() {
-        return new Roles(epoch + 1, standby, primary, lastMember, Replication.ASYNCHRONOUS);
+        return new Roles(
+                epoch + 1,
+                /* primary= */ standby,
+                /* standby= */ primary,
+                lastMember,
+                Replication.ASYNCHRONOUS);
     }
 }

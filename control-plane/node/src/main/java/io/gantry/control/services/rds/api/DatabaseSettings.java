@@ -182,27 +182,7 @@ final class DatabaseSettings {
             return next.build();
         }
         validateData(settings, engine);
-        var subnets =
-                RdsResources.SUBNET_GROUPS
-                        .kind()
-                        .resource()
-                        .get(scope, settings.dbSubnetGroupName());
-        List<String> groups =
-                ServerRequests.securityGroups(
-                        scope.state(), subnets.model(), settings.vpcSecurityGroupIds(), commands);
-        COMBINATION.unless(
-                !settings.publiclyAccessible() || groups.size() <= MAX_PUBLIC_GROUPS,
-                "A PubliclyAccessible instance can have at most 4 security groups.");
-        return next.dbSubnetGroupName(RowIds.name(subnets))
-                .vpcSecurityGroupIds(groups)
-                .availabilityZone(
-                        Objects.requireNonNullElseGet(
-                                settings.availabilityZone(),
-                                () ->
-                                        SubnetGroupApi.zoneOf(
-                                                scope.state(),
-                                                subnets.model().subnets().getFirst())))
-                .build();
+        return withNetwork(scope, next.build(), commands);
     }
 
     private static void validateData(CreateDbInstanceRequest settings, RdsEngine engine) {
@@ -287,5 +267,32 @@ final class DatabaseSettings {
         }
         INVALID.unless(JsonForm.of(next.build()).length <= MAX_BYTES, "The settings exceed 8 KiB.");
         return next.build();
+    }
+
+    private static CreateDbInstanceRequest withNetwork(
+            Scope scope, CreateDbInstanceRequest settings, List<Command> commands) {
+
+        var subnets =
+                RdsResources.SUBNET_GROUPS
+                        .kind()
+                        .resource()
+                        .get(scope, settings.dbSubnetGroupName());
+        List<String> groups =
+                ServerRequests.securityGroups(
+                        scope.state(), subnets.model(), settings.vpcSecurityGroupIds(), commands);
+        COMBINATION.unless(
+                !settings.publiclyAccessible() || groups.size() <= MAX_PUBLIC_GROUPS,
+                "A PubliclyAccessible instance can have at most 4 security groups.");
+        return settings.toBuilder()
+                .dbSubnetGroupName(RowIds.name(subnets))
+                .vpcSecurityGroupIds(groups)
+                .availabilityZone(
+                        Objects.requireNonNullElseGet(
+                                settings.availabilityZone(),
+                                () ->
+                                        SubnetGroupApi.zoneOf(
+                                                scope.state(),
+                                                subnets.model().subnets().getFirst())))
+                .build();
     }
 }

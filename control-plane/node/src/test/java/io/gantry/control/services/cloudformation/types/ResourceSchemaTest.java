@@ -123,7 +123,7 @@ class ResourceSchemaTest {
                 """
                 SubnetNetworkAclAssociation.NetworkAclId SubnetRouteTableAssociation.RouteTableId
                 VPCGatewayAttachment.VpcId ExpressGatewayService.Tags KeyPair.Tags Service.DeploymentController
-                CustomResource.ServiceToken Bucket.ObjectLockEnabled
+                CustomResource.ServiceToken Bucket.ObjectLockEnabled DBInstance.Port
                 """);
     }
 
@@ -133,7 +133,8 @@ class ResourceSchemaTest {
                 each -> each.isActedOn() && !each.word().endsWith("~") && each.replaces(),
                 """
                 VPC.InstanceTenancy Instance.InstanceType Instance.UserData UserToGroupAddition.GroupName CapacityProvider.AutoScalingGroupProvider
-                Delivery.FieldDelimiter Schedule.GroupName
+                Delivery.FieldDelimiter Schedule.GroupName CacheCluster.TransitEncryptionEnabled
+                DBCluster.Engine DBCluster.MasterUsername DBInstance.DBSnapshotIdentifier DBInstance.Engine
                 """);
     }
 
@@ -149,6 +150,15 @@ class ResourceSchemaTest {
                 ExpressGatewayService.ActiveConfigurations ExpressGatewayService.ECSManagedResourceArns
                 ExpressGatewayService.Status Function.SnapStartResponse
                 DeliverySource.Status DeliverySource.StatusReason
+                CacheCluster.ConfigurationEndpoint CacheCluster.RedisEndpoint ReplicationGroup.ConfigurationEndPoint
+                ReplicationGroup.EffectiveDurability ReplicationGroup.PrimaryEndPoint ReplicationGroup.ReadEndPoint
+                ReplicationGroup.ReaderEndPoint DBCluster.Endpoint DBCluster.ReadEndpoint DBCluster.StorageEncryptionType
+                DBCluster.StorageThroughput DBInstance.AutomaticRestartTime DBInstance.CertificateDetails
+                DBInstance.DBSystemId DBInstance.Endpoint DBInstance.IsStorageConfigUpgradeAvailable
+                DBInstance.LatestRestorableTime DBInstance.ListenerEndpoint DBInstance.PercentProgress
+                DBInstance.ReadReplicaDBClusterIdentifiers DBInstance.ReadReplicaDBInstanceIdentifiers
+                DBInstance.ResumeFullAutomationModeTime DBInstance.SecondaryAvailabilityZone DBInstance.StatusInfos
+                DBInstance.StorageOperationPercentProgress DBInstance.StorageOperationStatus
                 """);
     }
 

@@ -174,8 +174,9 @@ public final class RdsTypes {
                 "ReplicationSourceIdentifier",
                 "AssociatedRoles");
         Properties changes = context.changes(DEFAULTS);
+        Integer wanted = changes.integer("AllocatedStorage");
         // A rollback cannot shrink a volume.
-        if (changes.integer("AllocatedStorage") instanceof Integer wanted
+        if (wanted != null
                 && RequestMembers.valueOf(calls.describe(context), "AllocatedStorage")
                         instanceof Integer size
                 && wanted < size) {
