@@ -56,6 +56,12 @@ data-dir: /var/lib/gantry/control-plane
 # New load balancers get names in this domain. The same on all nodes.
 #dns-domain: gantry.example.com
 
+# Whether the SDKs of tasks with a role call Gantry: on in a new installation, off in an upgraded one.
+#aws-endpoints: true
+
+# Other images for databases and caches. The same on all nodes.
+#engine-images: ["postgres:17=registry.example.com/postgres:17"]
+
 # Stacks do not create resources of these types. The same on all nodes.
 #skipped-resource-types: ["AWS::CloudFront::*", "AWS::WAFv2::*"]
 

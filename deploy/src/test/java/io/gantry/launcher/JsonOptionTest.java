@@ -15,7 +15,7 @@ class JsonOptionTest {
     private static final Pattern EXEMPT =
             Pattern.compile(
                     "env|completion|console|token|export|tls (ca|enable)|quickstart|up|down|restart|init|join|leave|exec"
-                            + "|drain|interrupt|kill|recover|transfer-leadership|control-plane|worker|local-machine|chaos (heal|watchdog)"
+                            + "|images engines|drain|interrupt|kill|recover|transfer-leadership|control-plane|worker|local-machine|chaos (heal|watchdog)"
                             + "|\\w+ (create|create-key|delete|revoke|add|remove|replace|save|restore|rotate-root|rotate-secrets)");
 
     @Test

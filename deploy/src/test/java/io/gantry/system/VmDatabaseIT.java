@@ -37,8 +37,12 @@ final class VmDatabaseIT {
             installation.start();
             String image = installation.push("docker-archive:postgres.tar", "postgres");
             installation.setOnNode("engine-images", List.of("postgres:17=" + image));
+            // Version 1 of the CLI ignores the variable for RDS in this region.
+            String endpoint =
+                    "--endpoint-url=" + installation.lan.environment.get("AWS_ENDPOINT_URL");
             installation.aws(
-                    ("rds create-db-instance --db-instance-identifier=kept --engine=postgres --db-instance-class=db.t3.micro --allocated-storage=2"
+                    (endpoint
+                                    + " rds create-db-instance --db-instance-identifier=kept --engine=postgres --db-instance-class=db.t3.micro --allocated-storage=2"
                                     + " --storage-encrypted --no-publicly-accessible --backup-retention-period=0 --master-username=app --master-user-password=password")
                             .split(" "));
             Await.slowly(VirtualMachine.LIMIT.multipliedBy(2))
@@ -46,7 +50,7 @@ final class VmDatabaseIT {
                             "the instance",
                             () ->
                                     installation
-                                            .aws("rds", "describe-db-instances")
+                                            .aws(endpoint, "rds", "describe-db-instances")
                                             .at("/DBInstances/0"),
                             each -> each.path("DBInstanceStatus").asString().equals("available"));
             VirtualMachine holder =

@@ -91,7 +91,9 @@ follow_primary() {
     done
     if [ -d $PGDATA ] && [ ! -f /data/incomplete ]; then rewind=true; fi
     store /data/incomplete </dev/null || exit
-    if ! { $rewind && pg_rewind -D $PGDATA --source-server "$source" --no-sync; }; then
+    # pg_rewind overlooks the WAL that an interrupted crash recovery has not replayed.
+    if ! { $rewind && postgres --single template1 </dev/null >/dev/null &&
+        pg_rewind -D $PGDATA --source-server "$source" --no-sync; }; then
         rm -rf $PGDATA && pg_basebackup -D $PGDATA -d "$source" --checkpoint=fast --no-sync || exit
     fi
     touch $PGDATA/standby.signal && sync -f /data && rm /data/incomplete && sync /data || exit
@@ -145,16 +147,17 @@ configure() {
     [ $readiness = 0 ] && set_passwords && { [ "$synchronous" = false ] || mark_position; }
 }
 
-# A standby that neither connects nor replays needs WAL that the primary has removed. It is copied
+# A standby that is behind and makes no progress needs WAL that the primary lacks. It is copied
 # again, but never while it could be promoted.
 watch_standby() {
-    local progress=''
+    local progress='' sent
     if [ "$synchronous" = true ] || [ -z "$primary_address" ]; then
         last_progress=
     elif ((SECONDS >= ${next_watch:-0})); then
         next_watch=$((SECONDS + max_stalled_seconds))
-        if [ "$(sql "$primary_address" -c 'SELECT count(*) FROM pg_stat_replication' 2>/dev/null)" = 0 ]; then
-            progress=$(cksum $PGDATA/global/pg_control)
+        if sent=$(sql "$primary_address" -c 'SELECT max(flush_lsn), bool_or(flush_lsn >= pg_current_wal_flush_lsn()) FROM pg_stat_replication' 2>/dev/null) &&
+            [[ $sent != *t ]]; then
+            progress=$sent$(cksum $PGDATA/global/pg_control)
         fi
         if [ -n "$progress" ] && [ "$progress" = "$last_progress" ]; then
             stop_engine

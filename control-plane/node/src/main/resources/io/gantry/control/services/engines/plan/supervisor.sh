@@ -89,7 +89,7 @@ stop_engine() {
     if ! is_launching && kill "-$stop_signal" "$engine" 2>/dev/null; then wait "$engine"; fi
     # Nothing of it may still use the data when the next one starts.
     if [ $$ = 1 ]; then kill -KILL -1 2>/dev/null; fi
-    wait
+    wait 2>/dev/null
     engine=
 }
 
@@ -139,16 +139,18 @@ reconcile() {
 }
 
 supervise() {
-    local engine='' stamp='' prepared='' role='' start='' starting=''
+    local engine='' stamp='' prepared='' role='' start='' starting='' stopping=''
     rm -f "$run"/{configured,flushed,idle}
     mkfifo "$run/idle"
-    trap 'stop_engine; exit 0' TERM INT
-    while true; do
+    # The timeout of read would abort a trap that takes time.
+    trap stopping=true TERM INT
+    while [ -z "$stopping" ]; do
         find_newest
         if [[ $newest > $stamp ]]; then accept; fi
         if [ -n "$stamp" ]; then reconcile; fi
         read -r -t 0.3 <>"$run/idle"
     done
+    stop_engine
 }
 
 report_usage() {
