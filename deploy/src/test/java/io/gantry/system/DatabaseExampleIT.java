@@ -111,6 +111,18 @@ final class DatabaseExampleIT {
         db.gantry("down");
         db.sh("rm -rf \"$1\"/data/w?", db.shared.gantry.home().toString());
         db.gantry("up");
+        // Only the deregistration of a lost worker releases its tasks' addresses at once.
+        Databases.SLOW.value(
+                "the loss of the old workers",
+                () ->
+                        home.describeContainerInstances(r -> r.containerInstances(old))
+                                .containerInstances(),
+                all ->
+                        all.stream()
+                                .allMatch(
+                                        each ->
+                                                String.valueOf(each.statusReason())
+                                                        .startsWith("LOST")));
         old.forEach(
                 arn -> home.deregisterContainerInstance(r -> r.containerInstance(arn).force(true)));
 

@@ -66,7 +66,7 @@ public final class Supervision {
                 next.with(
                         goal == Intent.Goal.RUNNING
                                 ? running(view, next, seen, complaint)
-                                : stopping(view));
+                                : stopping(view, complaint));
         if (next.equals(old)) {
             return null;
         }
@@ -125,13 +125,13 @@ public final class Supervision {
                 server.status());
     }
 
-    private static Server.Status stopping(ServerView view) {
+    private static Server.Status stopping(ServerView view, @Nullable String complaint) {
         Server.Status old = view.server().status();
         boolean stopped = view.spec().intent().goal() == Intent.Goal.STOPPED && view.isStopped();
         String message =
                 view.primary().task() != null
                         ? view.primary().obstacle()
-                        : view.standby().task() != null ? view.standby().obstacle() : null;
+                        : view.standby().task() != null ? view.standby().obstacle() : complaint;
         if (view.spec().intent().goal() == Intent.Goal.STOPPED
                 && view.primary().isLost(Long.MAX_VALUE)) {
             message = "Its data cannot be reached, so there can be no final snapshot.";
