@@ -198,7 +198,7 @@ final class DatabaseEnginesIT {
     void terraformCreatesChangesAndDestroys(int provider, @TempDir Path directory)
             throws Exception {
         var db = new Databases("eu-south-2", "postgres", "mariadb", "valkey");
-        var terraform = new Terraform("engines", provider, db.region, directory);
+        var terraform = new Terraform("../database-stack", provider, db.region, directory);
         terraform.apply();
         terraform.apply("-var=revision=2");
         assertThat(
