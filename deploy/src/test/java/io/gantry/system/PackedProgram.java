@@ -1,6 +1,5 @@
 package io.gantry.system;
 
-import io.gantry.system.GantryScript;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

@@ -169,7 +169,8 @@ public final class TestNode {
                                 tls,
                                 dnsDomain,
                                 Timing.FAST,
-                                skippedTypes, Map.of()));
+                                skippedTypes,
+                                Map.of()));
         Authentication authentication = unverified(new Callers(log, time, Modules.principals()));
         var modules = new ArrayList<>(logic.modules());
         modules.add(new SessionApi(logic.ecs().context(), new FixedSessions(new ArrayList<>())));

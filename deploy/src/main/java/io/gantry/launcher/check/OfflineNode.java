@@ -101,7 +101,8 @@ final class OfflineNode implements AutoCloseable {
                                                 tls,
                                                 null,
                                                 Timing.FAST,
-                                                List.of(), Map.of()))
+                                                List.of(),
+                                                Map.of()))
                                 .modules());
         context.calls()
                 .bind(

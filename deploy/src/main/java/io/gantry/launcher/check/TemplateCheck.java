@@ -110,8 +110,9 @@ final class TemplateCheck {
                                             .anyMatch(name -> name.startsWith(service))));
             return;
         }
-        if (declared.deletionPolicy() == BoundTemplate.Policy.SNAPSHOT
-                || declared.updateReplacePolicy() == BoundTemplate.Policy.SNAPSHOT) {
+        if (!BoundTemplate.hasSnapshots(declared.type())
+                && (declared.deletionPolicy() == BoundTemplate.Policy.SNAPSHOT
+                        || declared.updateReplacePolicy() == BoundTemplate.Policy.SNAPSHOT)) {
             resource.missing("The policy Snapshot is not supported.", "Use Retain or Delete.");
         }
         problems.forEach(problem -> resource.missing(problem, Advice.CORRECT));

@@ -233,4 +233,18 @@ Resources:
                         "tofu apply '-exclude=aws_network_acl.a[\"it'\\''s\"]' '-exclude=aws_lb_listener.a'\n",
                         "1 run, 0 only stored, 2 missing.");
     }
+
+    @Test
+    void aDatabaseRunsWithItsDefaultPolicySnapshot() throws IOException {
+        String template =
+                """
+                Resources:
+                  Db:
+                    Type: AWS::RDS::DBInstance
+                    Properties: {Engine: %s, MultiAZ: true, DBInstanceClass: db.t3.micro, AllocatedStorage: 20, MasterUsername: app, ManageMasterUserPassword: true}
+                """;
+        assertThat(check(file("a.yaml", template.formatted("postgres")))).as("%s", output).isZero();
+        assertThat(check(file("b.yaml", template.formatted("mysql")))).isOne();
+        assertThat(output.toString()).contains("MultiAZ");
+    }
 }

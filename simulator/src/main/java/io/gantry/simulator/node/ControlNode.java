@@ -163,7 +163,8 @@ public final class ControlNode {
                                 NodeTls.off(),
                                 null,
                                 world.scalingTiming(),
-                                List.of(), Map.of()));
+                                List.of(),
+                                Map.of()));
         // Simulated clients and workers call only ECS; building all APIs would take a tenth of a
         // run.
         Dispatcher dispatcher = dispatcher(new ApiCatalog(List.of(logic.ecs())).apis());

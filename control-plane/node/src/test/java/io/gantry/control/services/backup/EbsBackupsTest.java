@@ -163,7 +163,7 @@ final class EbsBackupsTest extends BackupFixture {
     void rejectsResourcesThatItCannotBackUp() {
         fails(
                 "InvalidParameterValueException",
-                "EBS volumes and EFS",
+                "EBS volumes, EFS file systems and DB instances",
                 () -> startBackup("arn:aws:s3:::bucket"));
         fails(
                 "ResourceNotFoundException",
