@@ -89,7 +89,7 @@ final class VmInstallation implements AutoCloseable {
                 "sh",
                 "-ec",
                 """
-                sed -i "s/^$0:.*/$0: $1/" etc/gantry/control-plane.yaml
+                sed -i -e "\\$a $0: $1" -e "/^$0:/d" etc/gantry/control-plane.yaml
                 pkill -f 'control-plane --confi[g]'
                 while pgrep -f 'control-plane --confi[g]'; do sleep 1; done
                 """,
