@@ -7,6 +7,7 @@ import io.gantry.common.time.LoopThread;
 import io.gantry.common.time.Waiting;
 import io.gantry.control.NodeLogic;
 import io.gantry.control.NodeLogic.Choices;
+import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.crypto.Keyring;
 import io.gantry.control.aws.metric.NodeMetrics;
@@ -81,7 +82,7 @@ final class PlacementMember {
                 var patrol = new LoopThread("patrol");
                 var sessions = new LoopThread("sessions");
                 var outbound = new OutboundClient(OutboundPolicy.DEFAULT, List::of)) {
-            var webhooks = new HttpWebhooks(outbound);
+            var webhooks = new HttpWebhooks(outbound, new NodeCalls());
             store.join();
             var random = new SecureRandom();
             var context =

@@ -83,7 +83,7 @@ final class VmInstallation implements AutoCloseable {
                 });
     }
 
-    /** Changes a setting that "gantry init" has written, and restarts the node. */
+    /** Sets a setting, and restarts the node. */
     void setOnNode(String name, Object value) {
         lan.run(
                 "sh",

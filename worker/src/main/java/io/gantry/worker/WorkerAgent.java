@@ -430,6 +430,9 @@ public final class WorkerAgent implements AutoCloseable {
         capabilities.addAll(Volumes.capabilities(usesEngine));
         capabilities.add(GantryStreamMessage.CAPABILITY);
         capabilities.add(AwsEndpoints.CAPABILITY);
+        if (containers.streams().calls() != null) {
+            capabilities.add(GantryStreamMessage.CALLS_CAPABILITY);
+        }
         if (containers.streams().terminals()) {
             capabilities.add(GantryStreamMessage.TTY_CAPABILITY);
         }

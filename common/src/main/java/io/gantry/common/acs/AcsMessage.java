@@ -256,7 +256,7 @@ public sealed interface AcsMessage {
      * say {@code gantry.capability.streams}; there is no answer but the dialled socket.
      *
      * @param url where to dial, {@code http} or {@code https}; names the stream
-     * @param kind {@link #LOGS} or {@link #EXEC}
+     * @param kind {@link #LOGS}, {@link #EXEC} or {@link #CALLS}
      * @param command what to execute; empty for logs
      * @param tty whether the command gets a terminal
      * @param columns of the terminal; 0 if that is not known
@@ -283,6 +283,12 @@ public sealed interface AcsMessage {
             implements AcsMessage {
         public static final String LOGS = "logs";
         public static final String EXEC = "exec";
+
+        /** Carries calls to the engine or function of a managed task. */
+        public static final String CALLS = "calls";
+
+        /** The attribute of workers that serve {@link #CALLS}. */
+        public static final String CALLS_CAPABILITY = "gantry.capability.task-calls";
 
         /** The same order with an https URL. */
         public GantryStreamMessage withTls() {

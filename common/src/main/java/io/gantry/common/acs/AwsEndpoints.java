@@ -24,6 +24,12 @@ public final class AwsEndpoints {
     /** Marks a relayed request, which a node passes only to the AWS APIs. */
     public static final String RELAY_HEADER = "x-gantry-relayed";
 
+    /**
+     * Starts the path of a custom resource's ResponseURL. It is no bucket's name, and needs no
+     * signature.
+     */
+    public static final String RESPONSE_PATH = "/_custom-resources/";
+
     private static final Set<String> OWN_CONFIGURATION =
             Set.of("AWS_ACCESS_KEY_ID", "AWS_PROFILE", "AWS_ENDPOINT_URL");
 

@@ -12,7 +12,14 @@ public final class ManagedTasks {
      */
     public static final String LOCAL_IMAGE = "GANTRY_LOCAL_IMAGE";
 
+    /** The name of the container of a Lambda function. */
+    public static final String FUNCTION = "function";
+
     private ManagedTasks() {}
+
+    public static boolean isFunction(String taskArn, String container) {
+        return container.equals(FUNCTION) && owns(taskArn);
+    }
 
     /** Whether an ARN of ECS is that of their cluster, or of something in it. */
     public static boolean owns(String arn) {

@@ -29,7 +29,7 @@ import software.amazon.awssdk.core.SdkPojo;
  */
 public final class Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
-    private static final int LARGEST_BODY = 4 << 20;
+    private static final int LARGEST_BODY = RequestKind.CONTROL.maxBodyBytes();
 
     private final Authentication authentication;
     private final Authorization authorization;
@@ -261,7 +261,7 @@ public final class Dispatcher {
         }
 
         private HttpReply serve() {
-            checkSize(request.body().length);
+            checkSize(request.body().length, RequestKind.of(request).maxBodyBytes());
             byte[] body = request.body();
             // To S3, Content-Encoding describes the object.
             if (!(protocol instanceof S3Protocol) && isCompressed()) {
@@ -331,7 +331,7 @@ public final class Dispatcher {
         private byte[] inflated() {
             try (var gzip = new GZIPInputStream(new ByteArrayInputStream(request.body()))) {
                 byte[] body = gzip.readNBytes(LARGEST_BODY + 1);
-                checkSize(body.length);
+                checkSize(body.length, LARGEST_BODY);
                 return body;
             } catch (IOException malformed) {
                 throw WireException.malformed("The request is not valid gzip");
@@ -374,9 +374,12 @@ public final class Dispatcher {
 
         private HttpReply fail(Failure failure) {
             HttpReply reply;
-            Failure told = failure;
+            Failure told =
+                    RequestKind.of(request) == RequestKind.QUEUE
+                            ? SqsQuery.withQueryCode(failure)
+                            : failure;
             try {
-                reply = protocol.failure(request, call, id, failure);
+                reply = protocol.failure(request, call, id, told);
             } catch (RuntimeException bug) {
                 told = internal(bug);
                 reply = protocol.failure(request, call, id, told);
@@ -440,8 +443,8 @@ public final class Dispatcher {
         return new WireException(Kind.UNKNOWN_OPERATION, text);
     }
 
-    private static void checkSize(int length) {
-        if (length > LARGEST_BODY) {
+    private static void checkSize(int length, int max) {
+        if (length > max) {
             throw new WireException(Kind.TOO_LARGE, "The request is too large");
         }
     }

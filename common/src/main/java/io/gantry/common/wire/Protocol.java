@@ -115,7 +115,8 @@ sealed interface Protocol
 
     /** Clients of services that once spoke awsQuery want to know the code of then. */
     static void addQueryError(HttpRequest request, Failure failure, Map<String, String> headers) {
-        if ("true".equals(request.header("x-amzn-query-mode"))) {
+        if ("true".equals(request.header("x-amzn-query-mode"))
+                || failure.queryCode().startsWith(SqsQuery.CODE_PREFIX)) {
             String fault = failure.queryStatus() < 500 ? ";Sender" : ";Receiver";
             headers.put("x-amzn-query-error", failure.queryCode() + fault);
         }

@@ -15,7 +15,7 @@ enum QueryProtocol implements Protocol {
         if (!request.method().equals("GET")) {
             Protocol.expectMethod(request, "POST");
         }
-        Form form = Form.parse(text(request, body));
+        Form form = Form.parse(SqsQuery.withQueueUrl(text(request, body), request.path()));
         String action = form.text("Action");
         if (action == null) {
             throw new WireException(

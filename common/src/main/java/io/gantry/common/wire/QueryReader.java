@@ -29,6 +29,15 @@ final class QueryReader {
                                 member.set(builder, value(child, member.shape()));
                             }
                         });
+        for (Member member : members.values()) {
+            Node child =
+                    SqsQuery.isFlattened(member)
+                            ? node.children().get(SqsQuery.elementName(member))
+                            : null;
+            if (child != null) {
+                member.set(builder, value(child, SqsQuery.shape(member)));
+            }
+        }
         return Structure.build(builder);
     }
 

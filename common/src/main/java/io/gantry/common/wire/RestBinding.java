@@ -68,4 +68,15 @@ final class RestBinding {
         }
         return headers;
     }
+
+    /** The status that a response has as a member, or else its operation's. */
+    static int status(SdkPojo output, int standard) {
+        for (Member member : Structure.of(output.getClass()).members().values()) {
+            if (member.location() == MarshallLocation.STATUS_CODE
+                    && member.value(output) instanceof Integer status) {
+                return status;
+            }
+        }
+        return standard;
+    }
 }

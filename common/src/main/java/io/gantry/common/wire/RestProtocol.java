@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.utils.builder.ToCopyableBuilder;
 
@@ -42,10 +43,16 @@ final class RestProtocol implements Protocol {
                 api,
                 route.get().operation(),
                 shape -> {
+                    Shape.Member raw = rawPayload(shape);
                     Object payload =
-                            isXml() ? XmlReader.read(body, shape) : Json.TEXT.read(body, shape);
+                            isXml()
+                                    ? XmlReader.read(body, shape)
+                                    : Json.TEXT.read(raw == null ? body : new byte[0], shape);
                     var builder = (SdkPojo) ((ToCopyableBuilder<?, ?>) payload).toBuilder();
                     RestBinding.read(builder, shape, request, labels);
+                    if (raw != null) {
+                        raw.set(builder, SdkBytes.fromByteArrayUnsafe(body));
+                    }
                     return Structure.build(builder);
                 });
     }
@@ -79,6 +86,16 @@ final class RestProtocol implements Protocol {
             return new HttpReply(status, type, headers, new byte[0]);
         }
         var shape = Structure.of(output.getClass());
+        Shape.Member raw = rawPayload(shape);
+        if (raw != null) {
+            return new HttpReply(
+                    RestBinding.status(output, status),
+                    type,
+                    headers,
+                    raw.value(output) instanceof SdkBytes bytes
+                            ? bytes.asByteArrayUnsafe()
+                            : new byte[0]);
+        }
         if (!isXml()) {
             return new HttpReply(status, type, headers, Json.TEXT.write(output, shape));
         }
@@ -101,5 +118,13 @@ final class RestProtocol implements Protocol {
     @Override
     public boolean isXml() {
         return !api.xmlNamespace().isEmpty();
+    }
+
+    /** The member that is the whole body, if that is not a document. */
+    private static Shape.@Nullable Member rawPayload(Structure shape) {
+        return shape.members().values().stream()
+                .filter(each -> each.isPayload() && each.shape() == Shape.Scalar.BLOB)
+                .findAny()
+                .orElse(null);
     }
 }

@@ -67,7 +67,9 @@ final class XmlWriter {
     XmlWriter members(Structure structure, Object owner) {
         for (Member member : structure.members().values()) {
             Object value = member.value(owner);
-            if (value != null
+            if (value != null && SqsQuery.isFlattened(member)) {
+                flattened(SqsQuery.elementName(member), SqsQuery.shape(member), value);
+            } else if (value != null
                     && member.location() == MarshallLocation.PAYLOAD
                     && !member.name().equals(TYPE_ATTRIBUTE)) {
                 value(member.responseName(), member.shape(), value);
@@ -114,6 +116,21 @@ final class XmlWriter {
                 }
                 close(name);
             }
+        }
+    }
+
+    private void flattened(String name, Shape shape, Object value) {
+        if (shape instanceof MapOf map) {
+            ((Map<?, ?>) value)
+                    .forEach(
+                            (key, each) -> {
+                                open(name)
+                                        .element(map.keyName(), key.toString())
+                                        .value(map.valueName(), map.value(), each);
+                                close(name);
+                            });
+        } else {
+            elements(name, ((ListOf) shape).element(), (List<?>) value);
         }
     }
 

@@ -121,7 +121,7 @@ def statuses(model: dict, known: dict[str, str]) -> list[str]:
     lines = [
         f"= {known[f'{name}Response'.lower()]} {status(operation)}\n"
         for name, operation in sorted(model["operations"].items())
-        if status(operation) != 200
+        if status(operation) != 200 and not operation.get("deprecated")
     ]
     return ["# A status other than 200: = response class, status.\n", *lines] if lines else []
 

@@ -40,6 +40,8 @@ import io.gantry.control.services.cloudwatch.core.MetricSegment;
 import io.gantry.control.services.cloudwatch.core.MetricSegments;
 import io.gantry.control.services.codedeploy.CodeDeployModule;
 import io.gantry.control.services.codedeploy.core.DeployState;
+import io.gantry.control.services.dynamodb.DynamoDbModule;
+import io.gantry.control.services.dynamodb.core.DynamoDbState;
 import io.gantry.control.services.ebs.EbsModule;
 import io.gantry.control.services.ebs.controller.EbsWork;
 import io.gantry.control.services.ebs.core.EbsState;
@@ -56,6 +58,7 @@ import io.gantry.control.services.ecs.auth.TaskPrincipals;
 import io.gantry.control.services.ecs.core.scaling.GroupWorkers;
 import io.gantry.control.services.ecs.core.transition.EcsState;
 import io.gantry.control.services.ecs.core.volume.InstanceHosts;
+import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.ecs.workerauth.WorkerAuthorization;
 import io.gantry.control.services.ecs.workerauth.WorkerPrincipals;
 import io.gantry.control.services.efs.EfsModule;
@@ -77,6 +80,8 @@ import io.gantry.control.services.iam.auth.IamPrincipals;
 import io.gantry.control.services.iam.core.IamState;
 import io.gantry.control.services.kms.KmsModule;
 import io.gantry.control.services.kms.core.KmsState;
+import io.gantry.control.services.lambda.LambdaModule;
+import io.gantry.control.services.lambda.core.LambdaState;
 import io.gantry.control.services.logs.LogsModule;
 import io.gantry.control.services.logs.controller.LogMaintenance;
 import io.gantry.control.services.logs.core.LogsState;
@@ -99,6 +104,8 @@ import io.gantry.control.services.servicediscovery.core.CloudMapState;
 import io.gantry.control.services.sns.SnsModule;
 import io.gantry.control.services.sns.controller.SnsSettings;
 import io.gantry.control.services.sns.core.SnsState;
+import io.gantry.control.services.sqs.SqsModule;
+import io.gantry.control.services.sqs.core.SqsState;
 import io.gantry.control.services.ssm.SsmModule;
 import io.gantry.control.services.ssm.core.SsmState;
 import io.gantry.control.services.sts.StsModule;
@@ -148,6 +155,9 @@ public final class Modules implements Schema.Source {
         EngineState.declare(schema);
         RdsState.declare(schema);
         CacheState.declare(schema);
+        SqsState.declare(schema);
+        LambdaState.declare(schema);
+        DynamoDbState.declare(schema);
     }
 
     /** Creates the services of a node. */
@@ -158,7 +168,7 @@ public final class Modules implements Schema.Source {
         ecs.sessions().assign(new EbsWork(new ResticRepositories(node)));
         var backup = new BackupModule(node, authorizer(node));
         ecs.sessions().assign(backup.work());
-        List<ServiceModule> services =
+        List<ServiceModule> own =
                 List.of(
                         ecs,
                         new EbsModule(node, new InstanceHosts()),
@@ -207,19 +217,35 @@ public final class Modules implements Schema.Source {
                         new SsmModule(node, authorizer(node)),
                         new ResticModule(node, InstanceHosts::isRegistered),
                         new IamModule(node),
-                        new RdsModule(node, ecs.taskCommands(), dnsDomain),
-                        new ElastiCacheModule(node, dnsDomain),
-                        new EnginesModule(
-                                node,
-                                ecs.taskCommands(),
-                                tls,
-                                choices.engineImages(),
-                                List.of(new DatabaseLifecycle(), new CacheState())),
                         new ResourceGroupsModule(node),
                         new SecretsManagerModule(node, authorizer(node)),
                         new LogsModule(node));
+        var services =
+                Stream.concat(own.stream(), onEngines(node, ecs.taskCommands(), choices)).toList();
         return Stream.concat(services.stream(), Stream.of(new TaggingModule(node, services)))
                 .toList();
+    }
+
+    /** The services whose work an engine or a runtime does. */
+    private static Stream<ServiceModule> onEngines(
+            NodeContext node, TaskCommands tasks, NodeLogic.Choices choices) {
+        return Stream.of(
+                new RdsModule(node, tasks, choices.dnsDomain()),
+                new ElastiCacheModule(node, choices.dnsDomain()),
+                new EnginesModule(
+                        node,
+                        tasks,
+                        choices.tls(),
+                        choices.engines().images(),
+                        List.of(new DatabaseLifecycle(), new CacheState())),
+                new SqsModule(node, tasks, choices.engines()),
+                new LambdaModule(
+                        node,
+                        tasks,
+                        authorizer(node),
+                        choices.engines().images(),
+                        pattern -> EventPattern.parse(pattern)::matches),
+                new DynamoDbModule(node, choices.engines().tables()));
     }
 
     /** The kinds of principal other than accounts themselves. */

@@ -17,10 +17,9 @@ import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.EcsModule;
-import io.gantry.control.services.engines.core.Engine;
+import io.gantry.control.services.engines.core.EngineSettings;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +47,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
             @Nullable String dnsDomain,
             Timing scalingTiming,
             List<String> skippedTypes,
-            Map<Engine.Version, String> engineImages) {
+            EngineSettings engines) {
         /** For a node without a network. */
         public Choices(
                 Supplier<InstallationIdentity> identity, Policy policy, EcsModule.Settings ecs) {
@@ -61,7 +60,7 @@ public record NodeLogic(EcsModule ecs, List<ServiceModule> modules) {
                     null,
                     Timing.FAST,
                     List.of(),
-                    Map.of());
+                    EngineSettings.DEFAULT);
         }
     }
 

@@ -177,7 +177,7 @@ final class NodeWiring {
                 config.policy(),
                 new EcsModule.Settings(
                         endpoints(config.publicUrl()),
-                        new HttpWebhooks(outbound),
+                        new HttpWebhooks(outbound, context.calls()),
                         new HookTargets(config.functions()),
                         config.iam() == ControlPlaneConfig.Iam.STRICT,
                         ProgramProvider.of(config.machines(), joinCalls)),
@@ -186,7 +186,7 @@ final class NodeWiring {
                 config.dnsDomain(),
                 config.scalingTiming(),
                 config.skippedTypes(),
-                config.engineImages());
+                config.engines());
     }
 
     /** The API, Raft and live-store ports of all members. */

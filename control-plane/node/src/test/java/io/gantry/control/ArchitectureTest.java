@@ -82,7 +82,7 @@ class ArchitectureTest {
             List.of(
                     List.of("cloudformation"),
                     List.of("backup", "scheduler"),
-                    List.of("elasticache", "eventbridge", "rds"),
+                    List.of("dynamodb", "elasticache", "eventbridge", "lambda", "rds", "sqs"),
                     List.of("applicationautoscaling", "codedeploy", "ecr", "engines"),
                     List.of("ecs"),
                     List.of("autoscaling", "servicediscovery"),

@@ -38,6 +38,7 @@ import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.codedeploy.CodeDeployClient;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ecr.EcrClient;
 import software.amazon.awssdk.services.ecs.EcsClient;
@@ -48,6 +49,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalanci
 import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.iam.IamClient;
 import software.amazon.awssdk.services.kms.KmsClient;
+import software.amazon.awssdk.services.lambda.LambdaClient;
 import software.amazon.awssdk.services.rds.RdsClient;
 import software.amazon.awssdk.services.resourcegroups.ResourceGroupsClient;
 import software.amazon.awssdk.services.route53.Route53Client;
@@ -56,6 +58,7 @@ import software.amazon.awssdk.services.scheduler.SchedulerClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.servicediscovery.ServiceDiscoveryClient;
 import software.amazon.awssdk.services.sns.SnsClient;
+import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.sts.StsClient;
 
@@ -101,6 +104,9 @@ class EveryOperationTest {
                 Map.entry("sns", node.client(SnsClient.builder(), region, key)),
                 Map.entry(
                         "cloudformation", node.client(CloudFormationClient.builder(), region, key)),
+                Map.entry("sqs", node.client(SqsClient.builder(), region, key)),
+                Map.entry("lambda", node.client(LambdaClient.builder(), region, key)),
+                Map.entry("dynamodb", node.client(DynamoDbClient.builder(), region, key)),
                 Map.entry("rds", node.client(RdsClient.builder(), region, key)),
                 Map.entry("elasticache", node.client(ElastiCacheClient.builder(), region, key)),
                 Map.entry(

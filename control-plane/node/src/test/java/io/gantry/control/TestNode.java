@@ -33,6 +33,7 @@ import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.SessionApi;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.engines.core.EngineSettings;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -78,6 +79,7 @@ public final class TestNode {
     public final ApiCatalog catalog;
     public final Dispatcher dispatcher;
     private final List<TransferEndpoint> transfers;
+    private final EngineSettings engines;
 
     /** Whether a request that has to wait first runs the node's due tasks, as its loops would. */
     public boolean settlesBeforeWaiting;
@@ -115,12 +117,23 @@ public final class TestNode {
 
     /** The same with a domain for the names of load balancers. */
     public TestNode(State state, NodeContext.Storage storage, String dnsDomain) {
-        this(state, storage, dnsDomain, MachineProvider.NONE, new VirtualTime());
+        this(
+                state,
+                storage,
+                dnsDomain,
+                MachineProvider.NONE,
+                EngineSettings.DEFAULT,
+                new VirtualTime());
     }
 
     /** A node whose Auto Scaling groups get machines. */
     public TestNode(State state, MachineProvider machines) {
-        this(state, NodeContext.Storage.inMemory(), null, machines, new VirtualTime());
+        this(state, machines, EngineSettings.DEFAULT);
+    }
+
+    /** The same with engines for queues and tables. */
+    public TestNode(State state, MachineProvider machines, EngineSettings engines) {
+        this(state, NodeContext.Storage.inMemory(), null, machines, engines, new VirtualTime());
     }
 
     private TestNode(
@@ -128,7 +141,9 @@ public final class TestNode {
             NodeContext.Storage storage,
             String dnsDomain,
             MachineProvider machines,
+            EngineSettings engines,
             VirtualTime time) {
+        this.engines = engines;
         this.time = time;
         tls = new NodeTls("n1", List.of("n1.nodes.test"), time);
         log = new LocalLog(time, state);
@@ -170,7 +185,7 @@ public final class TestNode {
                                 dnsDomain,
                                 Timing.FAST,
                                 skippedTypes,
-                                Map.of()));
+                                engines));
         Authentication authentication = unverified(new Callers(log, time, Modules.principals()));
         var modules = new ArrayList<>(logic.modules());
         modules.add(new SessionApi(logic.ecs().context(), new FixedSessions(new ArrayList<>())));
@@ -343,6 +358,7 @@ public final class TestNode {
                         storage,
                         null,
                         machines,
+                        engines,
                         new VirtualTime(time.nowMillis() + outage.toMillis()));
         next.context.keyring().merge(context.keyring().merge(List.of()));
         return next;

@@ -22,9 +22,7 @@ final class Advice {
                             Map.entry(
                                     "kms", " Gantry has symmetric keys, aliases and key policies."),
                             Map.entry("waf", " It cannot protect a load balancer of Gantry."),
-                            Map.entry(
-                                    "lambda",
-                                    " Or serve it as a webhook that the setting functions names."),
+                            Map.entry("apigateway", " It cannot invoke a function of Gantry."),
                             Map.entry("code", " A pipeline can deploy to Gantry's endpoint.")));
 
     private Advice() {}

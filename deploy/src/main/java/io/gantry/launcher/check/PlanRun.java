@@ -120,6 +120,27 @@ final class PlanRun {
                     "aws_rds_cluster_parameter_group",
                     "aws_elasticache_parameter_group" ->
                     checkParameters(values, resource);
+            case "aws_dynamodb_table" -> {
+                reject(
+                        values,
+                        resource,
+                        "stream_enabled",
+                        "replica",
+                        "restore_source_name",
+                        "import_table");
+                blocks(values, "point_in_time_recovery")
+                        .filter(block -> block.has("enabled"))
+                        .forEach(_ -> reject(values, resource, "point_in_time_recovery"));
+            }
+            case "aws_lambda_function" -> reject(values, resource, "file_system_config");
+            case "aws_sqs_queue" ->
+                    values.putObject("attributes")
+                            .put(
+                                    "KmsMasterKeyId",
+                                    values.has("kms_master_key_id")
+                                            ? values.path("kms_master_key_id").asString("unknown")
+                                            : "")
+                            .put("FifoQueue", Boolean.toString(values.has("fifo_queue")));
             case "aws_db_option_group" -> reject(values, resource, "option");
             default -> {}
         }

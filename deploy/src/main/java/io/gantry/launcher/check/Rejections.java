@@ -13,7 +13,7 @@ final class Rejections {
     /** What an installation may have, and the offline node lacks. */
     private static final Pattern ENVIRONMENT =
             Pattern.compile(
-                    "AlreadyExists|NotFound|NoSuch|(?i:not (be )?found|(not|n't) exist|Invalid availability zone|get mapping for| (this|the|another|same|Invalid) (account|region)\\b| webhook | a worker |setting )");
+                    "AlreadyExists|NotFound|NoSuch|(?i:not (be )?found|(not|n't) exist|Invalid availability zone|get mapping for| (this|the|another|same|Invalid) (account|region)\\b| webhook | a worker |cannot be assumed|setting )");
 
     private Rejections() {}
 

@@ -7,7 +7,6 @@ import io.gantry.control.services.cloudformation.template.Lookups;
 import io.gantry.control.services.cloudformation.template.Parameter;
 import io.gantry.control.services.cloudformation.template.PseudoParameters;
 import io.gantry.control.services.cloudformation.template.Template;
-import io.gantry.control.services.cloudformation.types.FunctionSupport;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
 import io.gantry.control.services.cloudformation.types.SkipRules;
 import java.util.HashMap;
@@ -60,8 +59,7 @@ final class TemplateCheck {
                         values);
         Map<String, List<String>> problems = bound.problems(ResourceTypes::find);
         Map<String, String> skipped = SkipRules.NONE.of(bound, _ -> false);
-        // The setting "functions" is not known here.
-        List<String> functions = FunctionSupport.unsupported(bound, skipped.keySet(), _ -> true);
+
         var findings = new LinkedHashMap<String, Finding.Resource>();
         var deployed = new HashMap<String, Finding.Resource>();
         for (String id : bound.template().resources().keySet()) {
@@ -76,7 +74,7 @@ final class TemplateCheck {
             } else {
                 check(
                         declared,
-                        functions.contains(id) ? null : ResourceTypes.find(declared.type()),
+                        ResourceTypes.find(declared.type()),
                         problems.getOrDefault(id, List.of()),
                         resource);
                 deployed.put(id, resource);
@@ -105,7 +103,6 @@ final class TemplateCheck {
                     Advice.forTemplate(
                             declared.type(),
                             !service.isEmpty()
-                                    && !service.equals("AWS::Lambda::")
                                     && ResourceTypes.names().stream()
                                             .anyMatch(name -> name.startsWith(service))));
             return;

@@ -13,6 +13,7 @@ import io.gantry.control.services.cloudformation.template.Parameter;
 import io.gantry.control.services.cloudformation.template.PseudoParameters;
 import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.template.TemplateException;
+import io.gantry.control.services.cloudformation.types.FunctionSupport;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import tools.jackson.databind.JsonNode;
@@ -34,6 +36,7 @@ final class TemplateRun implements Lookups, Providers {
     private final OfflineNode node;
     private final StandIns standIns;
     private final StackCalls calls;
+    private Predicate<String> unused = _ -> false;
     private final Map<String, ResourceContext> created = new HashMap<>();
 
     /** The resources whose requests differ from those of a deployment. */
@@ -57,6 +60,8 @@ final class TemplateRun implements Lookups, Providers {
             BoundTemplate unplaced,
             Map<String, String> values,
             Map<String, Finding.Resource> findings) {
+        unused =
+                id -> FunctionSupport.isUnused(unplaced, id, other -> !findings.containsKey(other));
         BoundTemplate bound;
         Template template = unplaced.template();
         var known = new HashMap<>(values);
@@ -167,11 +172,21 @@ final class TemplateRun implements Lookups, Providers {
 
     @Override
     public void validate(String functionArn) {
-        throw new ResourceException("The setting functions has no webhook for " + functionArn);
+        throw new ResourceException("The function or webhook is not called: " + functionArn);
     }
 
     @Override
     public @Nullable String poll(String functionArn, ObjectNode request, Duration timeout) {
         return null;
+    }
+
+    @Override
+    public boolean hasWebhook(String function) {
+        return false;
+    }
+
+    @Override
+    public boolean isUnused(String logicalId) {
+        return unused.test(logicalId);
     }
 }

@@ -17,20 +17,21 @@ import picocli.CommandLine.Parameters;
 /** Builds images without a registry. */
 @Command(
         name = "images",
-        description = "Build images of database engines, without a registry.",
+        description = "Build images of engines and runtimes, without a registry.",
         subcommands = ImagesCommand.Engines.class)
 public final class ImagesCommand {
     /** Builds engines' images from this machine's package sources. */
     @Command(
             name = "engines",
             description =
-                    "Build images for RDS and ElastiCache, which this machine's workers then use.")
+                    "Build images for RDS, ElastiCache, SQS and Lambda, which this machine's workers then use.")
     static final class Engines implements Callable<Integer> {
         private static final String LABEL = "io.gantry.engine";
 
         @Parameters(
                 paramLabel = "ENGINE[:VERSION]",
-                description = "postgres, mariadb, mysql or valkey (default: all but mysql).")
+                description =
+                        "postgres, mariadb, valkey (the default three), mysql, elasticmq, java, nodejs or provided.")
         private List<String> names = new ArrayList<>();
 
         @Override

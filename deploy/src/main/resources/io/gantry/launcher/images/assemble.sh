@@ -36,17 +36,49 @@ unpack_with_libraries() {
     rm -rf root/usr/lib/postgresql/*/lib/{llvmjit*,bitcode}
 }
 
+# from_maven DIRECTORY GROUP ARTIFACT VERSION: with its dependencies
+from_maven() {
+    echo "<project><modelVersion>4.0.0</modelVersion><groupId>image</groupId><artifactId>image</artifactId><version>1</version>
+        <dependencies><dependency><groupId>$2</groupId><artifactId>$3</artifactId><version>$4</version></dependency></dependencies></project>" >pom.xml
+    mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies -DincludeScope=runtime "-DoutputDirectory=$1" >maven.log 2>&1 || fail "$(cat maven.log)"
+}
+
+# The client compiles against the image's Node.js. Functions expect the SDK in their runtime.
+from_npm() {
+    local node=$PWD/root/opt/engine
+    PATH=$node/bin:$PATH npm_config_nodedir=$node CPATH=$node/include npm install --prefix root/var/runtime --no-audit --no-fund --loglevel=error \
+        aws-lambda-ric@4.0.2 @aws-sdk/lib-dynamodb \
+        @aws-sdk/client-{auto-scaling,backup,cloudformation,cloudwatch,cloudwatch-logs,codedeploy,dynamodb,ec2,ecr,ecs,elastic-load-balancing-v2} \
+        @aws-sdk/client-{eventbridge,iam,kms,lambda,rds,route-53,s3,secrets-manager,sfn,sns,sqs,ssm,sts} >/dev/null
+    rm -rf root/var/runtime/node_modules/@aws-sdk/*/dist-types
+    # Modules that are imported ignore NODE_PATH, and search the parents of /var/task.
+    ln -s runtime/node_modules root/var/node_modules
+}
+
+# The program is where AWS's base images have it.
+bootstrap() {
+    printf '#!/bin/sh\n%s\n' "$1" >root/var/runtime/bootstrap
+    chmod +x root/var/runtime/bootstrap
+}
+
+debian=() conda=() tools=() entry_point=
 case $engine in
+    elasticmq) conda=(openjdk=21) tools=(mvn) ;;
+    java) conda=("openjdk=${version%.al2}") tools=(mvn) ;;
+    nodejs) conda=("nodejs=$version") tools=(cmake g++ make) ;;
+    provided) ;;
     postgres) debian=("postgresql-$version" "postgresql-client-$version") conda=("postgresql=$version") ;;
     mariadb) debian=(mariadb-server mariadb-server-core mariadb-client-core mariadb-client) conda=() ;;
     mysql) debian=("mysql-server-core-$version" "mysql-client-core-$version" "mysql-server-$version") conda=("mysql-server=$version" "mysql-client=$version") ;;
     valkey) debian=(valkey-server valkey-tools) conda=("valkey-server=$version") ;;
+    *) fail "An image of $engine cannot be built from packages. Name one in the setting engine-images." ;;
 esac
+for tool in "${tools[@]}"; do command -v "$tool" >/dev/null || fail "Building the image of $engine needs $tool."; done
 
 command -v apt-get >/dev/null || fail 'Building an image needs Debian or Ubuntu.'
 base=(bash coreutils dash grep libc-bin sed tzdata util-linux)
-offered=$(LC_ALL=C apt-cache policy "${debian[0]}" | sed -n '3s/ *Candidate: \([0-9]*:\)\?//p')
-if [[ $offered == "$version".* ]]; then
+offered=$(LC_ALL=C apt-cache policy "${debian[0]:-no-package}" | sed -n '3s/ *Candidate: \([0-9]*:\)\?//p')
+if [[ $offered == "$version".* || $engine == provided ]]; then
     unpack_with_libraries "${base[@]}" "${debian[@]}"
 elif [ ${#conda[@]} = 0 ]; then
     fail "This machine's packages have $engine ${offered:-in no version}, not $version."
@@ -54,16 +86,31 @@ elif command -v micromamba >/dev/null; then
     unpack_with_libraries "${base[@]}"
     micromamba create -q -y -p "$PWD/root/opt/engine" --relocate-prefix /opt/engine --always-copy \
         --override-channels -c conda-forge "${conda[@]}" >/dev/null
-    rm -rf root/opt/engine/{conda-meta,include,man,lib/*.a,share/{doc,man}}
 else
     fail "This machine's packages lack $engine $version. Name a version that they have, or install micromamba to take it from conda-forge."
 fi
 
-if [ "$engine" = postgres ]; then
-    mkdir locales
-    unpack locales locales
-    I18NPATH=$PWD/locales/usr/share/i18n localedef -i en_US -f UTF-8 "$PWD/root/usr/lib/locale/en_US.utf8"
-fi
+case $engine in
+    postgres)
+        mkdir locales
+        unpack locales locales
+        I18NPATH=$PWD/locales/usr/share/i18n localedef -i en_US -f UTF-8 "$PWD/root/usr/lib/locale/en_US.utf8"
+        ;;
+    elasticmq)
+        from_maven root/opt/elasticmq org.elasticmq elasticmq-server_2.13 "$version"
+        entry_point='ENTRYPOINT ["java", "-cp", "/opt/elasticmq/*", "org.elasticmq.server.Main"]'
+        ;;
+    java)
+        from_maven root/var/runtime/lib com.amazonaws aws-lambda-java-runtime-interface-client 2.10.1
+        bootstrap "exec java -XX:+IgnoreUnrecognizedVMOptions -XX:MaxRAMPercentage=80.0 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --add-opens=java.base/java.util=ALL-UNNAMED \
+            -cp '/var/runtime/lib/*' com.amazonaws.services.lambda.runtime.api.client.AWSLambda \"\$_HANDLER\""
+        ;;
+    nodejs)
+        from_npm
+        bootstrap 'exec node /var/runtime/node_modules/aws-lambda-ric/index.mjs'
+        ;;
+esac
+rm -rf root/opt/engine/{conda-meta,include,man,lib/*.a,lib/jvm/{jmods,lib/src.zip},share/{doc,man}}
 chmod -R a-s root
 printf '%s\n' root:x:0:0::/:/bin/bash engine:x:999:999::/tmp:/bin/bash >root/etc/passwd
 printf '%s\n' root:x:0: engine:x:999: >root/etc/group
@@ -71,5 +118,6 @@ cat >Dockerfile <<END
 FROM scratch
 COPY root /
 ENV PATH=/opt/engine/bin:/usr/lib/postgresql/$version/bin:/usr/sbin:/usr/bin LANG=C.UTF-8
+$entry_point
 END
 tar -cf context.tar Dockerfile root

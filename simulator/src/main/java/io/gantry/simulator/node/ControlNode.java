@@ -20,6 +20,7 @@ import io.gantry.control.live.LiveStore;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.engines.core.EngineSettings;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import io.gantry.simulator.log.Group;
 import io.gantry.simulator.log.LogDisk;
@@ -164,7 +165,7 @@ public final class ControlNode {
                                 null,
                                 world.scalingTiming(),
                                 List.of(),
-                                Map.of()));
+                                EngineSettings.DEFAULT));
         // Simulated clients and workers call only ECS; building all APIs would take a tenth of a
         // run.
         Dispatcher dispatcher = dispatcher(new ApiCatalog(List.of(logic.ecs())).apis());

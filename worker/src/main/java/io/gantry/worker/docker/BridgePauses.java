@@ -21,8 +21,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Moves the network of each container of a Service Connect task in network mode bridge to a pause
- * container of its own, so that the proxy listens there before the container starts.
+ * Moves the network of each container of a Service Connect task or function in network mode bridge
+ * to a pause container of its own, so that the proxy or the Runtime API listens there before the
+ * container starts.
  */
 final class BridgePauses {
     private static final int MAX_ATTEMPTS = 10;
@@ -42,7 +43,8 @@ final class BridgePauses {
     }
 
     static boolean areUsedBy(AcsTask task) {
-        return task.attachments().contains(AcsTask.Attachment.SERVICE_CONNECT);
+        return task.attachments().contains(AcsTask.Attachment.SERVICE_CONNECT)
+                || (DockerCalls.isFunction(task) && !TaskNetworks.isAwsvpc(task));
     }
 
     /** The engine's name of the container that holds a container's network. */
@@ -61,7 +63,9 @@ final class BridgePauses {
         }
         String id = start(task, container, command, hostPorts);
         InspectContainerResponse pause = client.inspectContainerCmd(id).exec();
-        networks.joinServiceConnect(task, namespace(pause), PauseContainers.hosts(pause));
+        if (!DockerCalls.isFunction(task)) {
+            networks.joinServiceConnect(task, namespace(pause), PauseContainers.hosts(pause));
+        }
         host.withNetworkMode("container:" + id)
                 .withPortBindings(new Ports())
                 .withLinks(List.of())

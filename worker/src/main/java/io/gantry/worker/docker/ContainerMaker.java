@@ -55,6 +55,7 @@ final class ContainerMaker {
     private final TaskCgroups cgroups;
     private final EngineKind kind;
     private final DockerFirelens firelens;
+    private final DockerCalls calls;
     private final FargatePlan fargate;
     private final boolean beforeDocker23;
     private final boolean selinux;
@@ -74,11 +75,13 @@ final class ContainerMaker {
             TaskCgroups cgroups,
             EngineKind kind,
             DockerFirelens firelens,
+            DockerCalls calls,
             Info engine) {
         fargate = new FargatePlan(new OpenFilesLimit(pauses), kind, engine);
         selinux = SelinuxLabels.areUsedBy(engine);
         beforeDocker23 = EngineKind.isBeforeDocker23(engine.getServerVersion());
         this.firelens = firelens;
+        this.calls = calls;
         this.kind = kind;
         efs = new EfsMounts(settings.efs(), settings.agentId());
         this.client = client;
@@ -125,6 +128,7 @@ final class ContainerMaker {
             host.withLogConfig(DockerConfigMerge.rotatedBinaryFiles());
         }
         bridgePauses.provide(task, container, command, hostPorts);
+        calls.configure(task, command);
         command.withLabels(
                 DockerLabels.withAssignedList(Objects.requireNonNull(command.getLabels())));
         if (task.onFargate()) {

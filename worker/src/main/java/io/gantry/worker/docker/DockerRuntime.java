@@ -66,6 +66,7 @@ public final class DockerRuntime implements ContainerRuntime {
     private final Info info;
     private final TaskCgroups cgroups;
     private final ContainerMaker maker;
+    private final DockerCalls calls;
     private final ContainerNeeds needs;
     private final TaskVolumes volumes;
     private final DockerTidying tidying;
@@ -97,7 +98,8 @@ public final class DockerRuntime implements ContainerRuntime {
         info = client.infoCmd().exec();
         cgroups = TaskCgroups.detect(info, DockerConnection.isLocal());
         EngineKind kind = EngineKind.of(client);
-        streams = new DockerStreams(client);
+        calls = new DockerCalls(client, settings);
+        streams = new DockerStreams(client, calls.isSupported() ? calls : null);
         firelens = new DockerFirelens(client, settings, info, needs, streams);
         maker =
                 new ContainerMaker(
@@ -109,13 +111,14 @@ public final class DockerRuntime implements ContainerRuntime {
                         cgroups,
                         kind,
                         firelens,
+                        calls,
                         info);
         var kernel = new KernelUsage(Path.of("/proc"), Path.of("/sys/fs/cgroup"));
         ImageMemory memory = new ImageMemory(settings.images().memory());
         var pulls = new DockerImages(client, settings.pullBehavior(), settings.images(), memory);
         images = new ContainerImages(pulls, needs, settings.images().mirrors());
         tidying = new DockerTidying(client, settings, memory, pulls);
-        watch = new DockerWatch(client, settings.agentId(), events);
+        watch = new DockerWatch(client, settings.agentId(), events.andThen(calls::observe));
         healthChecks = kind == EngineKind.PODMAN ? new PodmanHealthChecks(client) : null;
         stats = new DockerStats(client, kernel);
 
@@ -204,6 +207,7 @@ public final class DockerRuntime implements ContainerRuntime {
         for (FoundContainer one : found) {
             if (one.facts() != null && one.exit() == null) {
                 watch.runs(one.key(), one.runtimeId());
+                calls.runs(one.key(), one.runtimeId());
             }
         }
         accounts.adopt(found);
@@ -287,6 +291,7 @@ public final class DockerRuntime implements ContainerRuntime {
                         id = order.runtimeId();
                     }
                     watch.runs(order.key(), id);
+                    calls.runs(order.key(), id);
                     InspectContainerResponse now = client.inspectContainerCmd(id).exec();
                     know(now);
                     RuntimeFacts facts = DockerFacts.facts(now);
@@ -346,6 +351,7 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public void release(AgentAction.Release order) {
+        calls.ended(order.task().arn());
         volumes.release();
         cleanups.submit(
                 order.task().arn(),

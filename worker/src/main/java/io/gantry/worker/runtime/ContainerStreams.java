@@ -56,4 +56,15 @@ public interface ContainerStreams {
      */
     int exec(String runtimeId, ExecAsk ask, OtherEnd other)
             throws IOException, InterruptedException;
+
+    /** Serves a stream of calls to a managed task. */
+    interface Calls {
+        /** Takes the runtime id of an engine's container, or null for a function. */
+        void serve(String taskArn, @Nullable String engineId, OtherEnd node) throws IOException;
+    }
+
+    /** Null if this runtime serves none. */
+    default @Nullable Calls calls() {
+        return null;
+    }
 }

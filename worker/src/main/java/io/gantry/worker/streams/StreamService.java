@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class StreamService implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StreamService.class);
     private static final int MOST = 100;
+    private static final int MAX_MANAGED = 2_000;
     private static final int CONNECT_LIMIT_MILLIS = 5_000;
     private static final int LARGEST_MESSAGE_BYTES = 1 << 20;
     private static final byte[] NOTHING = new byte[0];
@@ -46,6 +48,7 @@ public final class StreamService implements AutoCloseable {
     private final ContainerStreams containers;
     private final Function<String, @Nullable LocalTask> tasks;
     private final Map<String, StreamSocket> open = new ConcurrentHashMap<>();
+    private final AtomicInteger carryingCalls = new AtomicInteger();
     private volatile boolean closed;
 
     /**
@@ -69,7 +72,7 @@ public final class StreamService implements AutoCloseable {
         sockets =
                 vertx.createWebSocketClient(
                         VertxTrust.configure(new WebSocketClientOptions(), authorities)
-                                .setMaxConnections(2 * MOST)
+                                .setMaxConnections(2 * MOST + MAX_MANAGED)
                                 .setConnectTimeout(CONNECT_LIMIT_MILLIS)
                                 .setMaxMessageSize(LARGEST_MESSAGE_BYTES)
                                 .setMaxFrameSize(LARGEST_MESSAGE_BYTES));
@@ -148,11 +151,25 @@ public final class StreamService implements AutoCloseable {
     private StreamControl serve(GantryStreamMessage order, StreamSocket socket)
             throws InterruptedException {
         try {
-            if (open.size() > MOST && !ManagedTasks.owns(order.taskArn())) {
+            if (open.size() - carryingCalls.get() > MOST && !ManagedTasks.owns(order.taskArn())) {
                 throw new IOException("This worker carries %d streams already.".formatted(MOST));
             }
             if (order.kind().equals(GantryStreamMessage.EXEC)) {
                 return new StreamControl.Exit(exec(order, socket));
+            }
+            ContainerStreams.Calls calls = containers.calls();
+            if (order.kind().equals(GantryStreamMessage.CALLS)
+                    && calls != null
+                    && ManagedTasks.owns(order.taskArn())) {
+                carryingCalls.incrementAndGet();
+                socket.onLeft(carryingCalls::decrementAndGet);
+                calls.serve(
+                        order.taskArn(),
+                        order.containerName().equals(ManagedTasks.FUNCTION)
+                                ? null
+                                : runtimeId(order),
+                        socket);
+                return new StreamControl.Exit(0);
             }
             if (!order.kind().equals(GantryStreamMessage.LOGS)) {
                 throw new IOException(

@@ -1,6 +1,7 @@
 package io.gantry.worker.streams;
 
 import io.gantry.common.stream.Channel;
+import io.gantry.common.stream.ReceivedInput;
 import io.gantry.common.stream.StreamControl;
 import io.gantry.worker.runtime.OtherEnd;
 import io.vertx.core.Context;
@@ -32,7 +33,7 @@ final class StreamSocket implements OtherEnd {
     private final WebSocket socket;
     private final Context context;
     private final Semaphore places = new Semaphore(PLACES);
-    private final TypedInput input;
+    private final ReceivedInput input;
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private final Sizes sizes = new Sizes();
     private final long beat;
@@ -44,7 +45,7 @@ final class StreamSocket implements OtherEnd {
         this.socket = socket;
         this.context = vertx.getOrCreateContext();
         input =
-                new TypedInput(
+                new ReceivedInput(
                         paused ->
                                 run(
                                         () -> {

@@ -11,7 +11,7 @@ import io.gantry.control.machines.MachinesConfig;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.core.gate.Throttling;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
-import io.gantry.control.services.engines.core.Engine;
+import io.gantry.control.services.engines.core.EngineSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +20,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +82,7 @@ public record ControlPlaneConfig(
         List<HostGuarantee> requiredGuarantees,
         @Nullable Boolean trafficEncryption,
         @Nullable Boolean awsEndpoints,
-        Map<Engine.Version, String> engineImages) {
+        EngineSettings engines) {
     private static final Duration MIN_RETENTION = Duration.ofHours(1);
     private static final Duration MAX_RETENTION = Duration.ofDays(30);
 
@@ -282,12 +281,7 @@ public record ControlPlaneConfig(
                 required,
                 trafficEncryption(settings, required),
                 settings.raw("AWS_ENDPOINTS") == null ? null : settings.flag("AWS_ENDPOINTS", true),
-                settings.list("ENGINE_IMAGES", ControlPlaneConfig::engineImage).stream()
-                        .collect(
-                                Collectors.toMap(
-                                        Map.Entry::getKey,
-                                        Map.Entry::getValue,
-                                        (_, last) -> last)));
+                EnginesConfig.from(settings));
     }
 
     /** Requiring the guarantee turns encryption on. */
@@ -357,14 +351,6 @@ public record ControlPlaneConfig(
             return MIN_RETENTION;
         }
         return told;
-    }
-
-    private static Map.Entry<Engine.Version, String> engineImage(String text) {
-        String[] parts = text.split("=", 2);
-        if (parts.length < 2 || !parts[1].strip().matches("[\\w.:/@-]{1,255}")) {
-            throw new IllegalArgumentException("expected ENGINE:VERSION=IMAGE, not '" + text + "'");
-        }
-        return Map.entry(Engine.Version.parse(parts[0]), parts[1].strip());
     }
 
     /** What all nodes have to do alike. */

@@ -5,6 +5,7 @@ import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.MemoryHttpClient;
+import io.gantry.control.TestEngines;
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.kernel.state.Command;
@@ -73,7 +74,7 @@ final class Sandbox {
 
     /** Builds the state from which every case starts. */
     void prepare(Runnable setUp) {
-        node = new TestNode(State.EMPTY, machines.get());
+        node = new TestNode(State.EMPTY, machines.get(), TestEngines.settings());
         node.submit(
                 new Command.CreateAccountKey(
                         new InstallationIdentity.AccessKey("AKIATENANT", "secret"), OTHER_ACCOUNT));

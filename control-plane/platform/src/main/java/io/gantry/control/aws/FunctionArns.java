@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the ARNs of functions, which the operator maps to webhooks by name. */
+/** Parses the ARNs of functions. */
 public final class FunctionArns {
     static final String INVOKE = "lambda:InvokeFunction";
     private static final Pattern ARN =

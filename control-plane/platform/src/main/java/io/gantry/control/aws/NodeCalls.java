@@ -2,6 +2,8 @@ package io.gantry.control.aws;
 
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Identity;
+import io.gantry.common.wire.KeyOwner;
+import io.gantry.control.aws.policy.ServicePrincipal;
 import io.gantry.control.aws.webhook.WebhookClient;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +53,42 @@ public final class NodeCalls {
                 ? starting()
                 : CompletableFuture.supplyAsync(
                         () -> callBlocking(caller, request, response, token), bound.executor());
+    }
+
+    /** The same for a service, which the policy of the request's resource must allow. */
+    public CompletableFuture<SdkPojo> callAs(
+            ServicePrincipal service, String region, SdkPojo request, String token) {
+        Binding bound = binding;
+        return bound == null
+                ? starting()
+                : CompletableFuture.supplyAsync(
+                        () -> blockingAs(service, region, request, token), bound.executor());
+    }
+
+    /** Makes that call on this thread, and returns whether it has succeeded. */
+    public boolean tryAs(ServicePrincipal service, String region, SdkPojo request, String token) {
+        try {
+            blockingAs(service, region, request, token);
+            return true;
+        } catch (AwsServiceException failure) {
+            return false;
+        }
+    }
+
+    private SdkPojo blockingAs(
+            ServicePrincipal service, String region, SdkPojo request, String token) {
+        return dispatcher()
+                .call(
+                        new Identity(
+                                service.name(), region, "", null, KeyOwner.root(service.account())),
+                        request,
+                        Map.of(
+                                "user-agent",
+                                USER_AGENT,
+                                CallTokens.INVOCATION,
+                                token,
+                                ServicePrincipal.SOURCE_HEADER,
+                                service.sourceArn()));
     }
 
     /** The same as {@link #call} on this thread, which must be one that may block. */

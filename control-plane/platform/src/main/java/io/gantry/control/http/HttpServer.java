@@ -3,6 +3,7 @@ package io.gantry.control.http;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
+import io.gantry.common.wire.RequestKind;
 import io.gantry.control.aws.TransferEndpoint;
 import io.gantry.control.operator.OperatorApi;
 import io.vertx.core.Deployable;
@@ -34,7 +35,7 @@ public final class HttpServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpServer.class);
 
     /** Larger than any request that ECS takes; agents' reports are far smaller. */
-    static final int LARGEST_BODY_BYTES = 4 << 20;
+    static final int LARGEST_BODY_BYTES = RequestKind.CONTROL.maxBodyBytes();
 
     private static final int LARGEST_HEADERS_BYTES = 32 << 10;
     private static final int LONGEST_LINE_BYTES = 16 << 10;
@@ -154,6 +155,7 @@ public final class HttpServer implements AutoCloseable {
                         transfers,
                         virtualThreads,
                         connections,
+                        new RequestBudget(limits.bufferBytes()),
                         new RequestBudget(limits.bufferBytes()));
         AcceptHooks.add(vertx, connections::accept);
         var options =

@@ -2,6 +2,7 @@ package io.gantry.control.http;
 
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
+import io.gantry.common.wire.RequestKind;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -39,6 +40,14 @@ final class RequestBudget {
         decoded = new Semaphore(maxDecodedKib);
     }
 
+    /** The limit of a request's kind, or less if that would not fit. */
+    int maxBodyBytes(HttpRequest head) {
+        return Math.clamp(
+                maxDecodedKib / 2 * 1024L * 7 / 8,
+                HttpServer.LARGEST_BODY_BYTES,
+                RequestKind.of(head).maxBodyBytes());
+    }
+
     /** Reserves a body without waiting. If that succeeds, {@link #handle} releases it. */
     boolean reserve(HttpRequest request) {
         return bodies.tryAcquire(bodyKib(request));
@@ -71,6 +80,9 @@ final class RequestBudget {
     private int decodedKib(HttpRequest request) {
         boolean compressed = "gzip".equalsIgnoreCase(request.header("content-encoding"));
         int kib = (compressed ? HttpServer.LARGEST_BODY_BYTES : request.body().length) >> 10;
+        if (RequestKind.of(request) == RequestKind.INVOCATION) {
+            return OVERHEAD_KIB + kib;
+        }
         int estimate =
                 OVERHEAD_KIB + kib * TEXT_FACTOR + Math.min(kib * OBJECT_FACTOR, MAX_OBJECTS_KIB);
         // The rest stays free for small requests, such as those of agents.

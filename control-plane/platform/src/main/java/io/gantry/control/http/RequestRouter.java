@@ -1,12 +1,12 @@
 package io.gantry.control.http;
 
-import static io.gantry.control.http.HttpServer.LARGEST_BODY_BYTES;
 import static io.gantry.control.http.HttpServer.MAX_HEADERS;
 
 import io.gantry.common.acs.AwsEndpoints;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
+import io.gantry.common.wire.RequestKind;
 import io.gantry.control.aws.TransferEndpoint;
 import io.gantry.control.http.HttpServer.Page;
 import io.gantry.control.http.HttpServer.Site;
@@ -39,7 +39,8 @@ record RequestRouter(
         List<TransferEndpoint> transfers,
         ExecutorService virtualThreads,
         ConnectionLimiter connections,
-        RequestBudget requests) {
+        RequestBudget requests,
+        RequestBudget dataRequests) {
     private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
 
     void handle(HttpServerRequest request) {
@@ -88,8 +89,8 @@ record RequestRouter(
             execute(request, new Transfer(vertx.getOrCreateContext(), request, head, endpoint));
         } else if (page != null) {
             answerWithinBudget(request, head, page);
-        } else if (Requests.declaredLength(request) > LARGEST_BODY_BYTES) {
-            refuseBody(request);
+        } else if (Requests.declaredLength(request) > requests.maxBodyBytes(head)) {
+            refuseBody(request, head);
         } else {
             Responses.requestBody(request);
             collect(request, head);
@@ -135,13 +136,14 @@ record RequestRouter(
     private void collect(HttpServerRequest request, HttpRequest head) {
         // A connection keeps its last request, so the handlers must not keep the body.
         var parts = new AtomicReference<>(Buffer.buffer());
+        int limit = requests.maxBodyBytes(head);
         request.handler(
                 part -> {
                     Buffer body = parts.get();
-                    if (body.length() + part.length() <= LARGEST_BODY_BYTES) {
+                    if (body.length() + part.length() <= limit) {
                         body.appendBuffer(part);
                     } else if (!request.response().ended()) {
-                        refuseBody(request);
+                        refuseBody(request, head);
                     }
                 });
         request.endHandler(
@@ -173,8 +175,10 @@ record RequestRouter(
     }
 
     private void answerWithinBudget(HttpServerRequest request, HttpRequest whole, Page page) {
-        if (requests.reserve(whole)) {
-            answer(request, () -> requests.handle(whole, page::reply));
+        // A function or engine that hangs must not use up the budget of all other requests.
+        RequestBudget budget = RequestKind.of(whole).isData() ? dataRequests : requests;
+        if (budget.reserve(whole)) {
+            answer(request, () -> budget.handle(whole, page::reply));
         } else {
             Responses.write(request, RequestBudget.EXHAUSTED);
         }
@@ -205,13 +209,18 @@ record RequestRouter(
                 });
     }
 
-    private void refuseBody(HttpServerRequest request) {
+    private void refuseBody(HttpServerRequest request, HttpRequest head) {
         reject(
                 request,
                 HttpErrors.reply(
                         413,
                         "RequestEntityTooLargeException",
-                        "The request is larger than " + LARGEST_BODY_BYTES + " bytes."));
+                        "The request is larger than "
+                                + requests.maxBodyBytes(head)
+                                + " bytes."
+                                + (RequestKind.of(head) == RequestKind.FUNCTION
+                                        ? " Pass larger code through S3."
+                                        : "")));
     }
 
     private void reject(HttpServerRequest request, HttpReply reply) {

@@ -41,9 +41,16 @@ public final class DockerStreams implements ContainerStreams {
     private static final long STEP_NANOS = 20_000_000;
 
     private final DockerClient client;
+    private final @Nullable Calls calls;
 
-    public DockerStreams(DockerClient client) {
+    public DockerStreams(DockerClient client, @Nullable Calls calls) {
         this.client = client;
+        this.calls = calls;
+    }
+
+    @Override
+    public @Nullable Calls calls() {
+        return calls;
     }
 
     @Override

@@ -58,6 +58,7 @@ public final class ApiRelay {
         String query = String.valueOf(request.query());
         return request.uri().startsWith("/")
                 && (String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)).startsWith("AWS4-")
+                        || request.uri().startsWith(AwsEndpoints.RESPONSE_PATH)
                         || query.contains("X-Amz-Signature=")
                         || query.contains("AWSAccessKeyId="));
     }

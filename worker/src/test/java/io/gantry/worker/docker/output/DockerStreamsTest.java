@@ -54,7 +54,7 @@ final class DockerStreamsTest {
     }
 
     private DockerStreams streams() {
-        return new DockerStreams(client());
+        return new DockerStreams(client(), null);
     }
 
     @AfterEach

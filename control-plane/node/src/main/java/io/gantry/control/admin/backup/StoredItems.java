@@ -7,7 +7,9 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.cloudformation.core.StackState;
 import io.gantry.control.services.cloudwatch.core.MetricSegments;
+import io.gantry.control.services.dynamodb.core.DynamoDbState;
 import io.gantry.control.services.ecr.core.ImageItems;
+import io.gantry.control.services.lambda.core.LambdaState;
 import io.gantry.control.services.logs.core.LogItems;
 import io.gantry.control.services.s3.core.S3State;
 import java.util.List;
@@ -53,6 +55,8 @@ public final class StoredItems {
                         LogItems.of(region),
                         ResticState.items(region),
                         StackState.items(region),
+                        LambdaState.items(region),
+                        DynamoDbState.items(region),
                         MetricSegments.items(region),
                         BackupState.items(region))
                 .flatMap(Function.identity());

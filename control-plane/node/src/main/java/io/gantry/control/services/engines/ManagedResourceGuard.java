@@ -52,7 +52,7 @@ public record ManagedResourceGuard(Replica replica, ApiCatalog catalog, Authoriz
                 throw new WireException(
                         WireException.Kind.DENIED,
                         needed.resource()
-                                + " belongs to a database or cache. Change it through RDS or ElastiCache.");
+                                + " belongs to a database, cache, queue or function. Change it through that service.");
             }
         }
     }

@@ -3,6 +3,7 @@ package io.gantry.control.contract.services;
 import io.gantry.control.contract.Instance;
 import io.gantry.control.contract.ResourceContract;
 import io.gantry.control.contract.ServiceContract;
+import io.gantry.control.services.lambda.TestFunctions;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -10,6 +11,7 @@ import java.util.function.IntFunction;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent;
 import software.amazon.awssdk.services.cloudwatchlogs.model.MetricTransformation;
+import software.amazon.awssdk.services.lambda.LambdaClient;
 
 final class LogsContract extends ServiceContract<CloudWatchLogsClient> {
     private static final Map<String, String> TAGS = Map.of("team", "blue");
@@ -38,7 +40,7 @@ final class LogsContract extends ServiceContract<CloudWatchLogsClient> {
     LogsContract() {
         super("logs", CloudWatchLogsClient.class);
         configure(
-                "(Delete|Tag|Untag|ListTags)LogGroup|.*(RetentionPolicy|Protection|MetricFilters?)|DescribeLogStreams|FilterLogEvents",
+                "(Delete|Tag|Untag|ListTags)LogGroup|.*(RetentionPolicy|Protection|MetricFilters?|SubscriptionFilters?)|DescribeLogStreams|FilterLogEvents",
                 example -> example.on(() -> group.arn() + ":*"));
         configure(
                 ".*LogStream|(Put|Get)LogEvents",
@@ -140,6 +142,7 @@ final class LogsContract extends ServiceContract<CloudWatchLogsClient> {
                                 c.deleteMetricFilter(
                                         r -> r.logGroupName(group.name()).filterName("web"))));
         read(after(filter, c -> c.describeMetricFilters(r -> r.logGroupName(group.name()))));
+        subscriptions();
 
         BiConsumer<CloudWatchLogsClient, String> policy =
                 (c, name) -> c.putResourcePolicy(r -> r.policyName(name).policyDocument("{}"));
@@ -226,5 +229,38 @@ final class LogsContract extends ServiceContract<CloudWatchLogsClient> {
                                                 .deliveryDestinationArn(destination.arn()))
                         .delivery();
         return new Instance(created.id(), created.arn());
+    }
+
+    private void subscriptions() {
+        Consumer<CloudWatchLogsClient> filter =
+                c ->
+                        c.putSubscriptionFilter(
+                                r ->
+                                        r.logGroupName(group.name())
+                                                .filterName("web")
+                                                .filterPattern("")
+                                                .destinationArn(
+                                                        TestFunctions.invokedBy(
+                                                                client(LambdaClient.class),
+                                                                role("lambda.amazonaws.com"),
+                                                                "logs")));
+        write(filter);
+        write(
+                c -> {
+                    filter.accept(client());
+                    c.deleteSubscriptionFilter(r -> r.logGroupName(group.name()).filterName("web"));
+                });
+        read(
+                c -> {
+                    filter.accept(client());
+                    client().putSubscriptionFilter(
+                                    r ->
+                                            r.logGroupName(group.name())
+                                                    .filterName("second")
+                                                    .filterPattern("")
+                                                    .destinationArn(
+                                                            "arn:aws:lambda:us-east-1:123456789012:function:logs"));
+                    c.describeSubscriptionFilters(r -> r.logGroupName(group.name()));
+                });
     }
 }

@@ -4,7 +4,9 @@ import io.gantry.control.contract.Example;
 import io.gantry.control.contract.Instance;
 import io.gantry.control.contract.ResourceContract;
 import io.gantry.control.contract.ServiceContract;
+import io.gantry.control.services.lambda.TestFunctions;
 import java.util.List;
+import software.amazon.awssdk.services.lambda.LambdaClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.secretsmanager.model.Filter;
 import software.amazon.awssdk.services.secretsmanager.model.Tag;
@@ -67,6 +69,15 @@ final class SecretsManagerContract extends ServiceContract<SecretsManagerClient>
                 "RestoreSecret#2",
                 "a secret cannot be tagged in its recovery window");
         write(this::putPolicy);
+        write(this::rotate)
+                .needs(
+                        "lambda:InvokeFunction",
+                        () -> "arn:aws:lambda:us-east-1:123456789012:function:secretsmanager");
+        write(
+                c -> {
+                    rotate(client());
+                    c.cancelRotateSecret(r -> r.secretId(secret.name()));
+                });
         write(
                 c -> {
                     putPolicy(client());
@@ -115,5 +126,17 @@ final class SecretsManagerContract extends ServiceContract<SecretsManagerClient>
 
     private void putPolicy(SecretsManagerClient c) {
         c.putResourcePolicy(r -> r.secretId(secret.name()).resourcePolicy(POLICY));
+    }
+
+    private void rotate(SecretsManagerClient c) {
+        c.rotateSecret(
+                r ->
+                        r.secretId(secret.name())
+                                .rotationRules(rules -> rules.automaticallyAfterDays(30L))
+                                .rotationLambdaARN(
+                                        TestFunctions.invokedBy(
+                                                client(LambdaClient.class),
+                                                role("lambda.amazonaws.com"),
+                                                "secretsmanager")));
     }
 }

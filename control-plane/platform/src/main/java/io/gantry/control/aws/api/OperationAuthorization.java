@@ -5,6 +5,13 @@ import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.Scope;
+import io.gantry.control.aws.auth.Callers;
+import io.gantry.control.aws.policy.Permission;
+import io.gantry.control.aws.policy.PolicyDocument;
+import io.gantry.control.aws.policy.ServicePrincipal;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.State;
 import software.amazon.awssdk.core.SdkPojo;
 
 /** Authorizes operations by their declarations. */
@@ -13,6 +20,11 @@ public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog)
     @Override
     public void check(Caller caller, String service, String name, SdkPojo request) {
         Operation<?> operation = catalog.operationOf(request);
+        ServicePrincipal principal = ServicePrincipal.of(caller);
+        if (principal != null) {
+            requireGrant(principal, caller, operation, request);
+            return;
+        }
         if (operation.isAuthorizedByHandler()) {
             return;
         }
@@ -36,6 +48,22 @@ public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog)
                                 + failure.getMessage());
             }
             throw failure;
+        }
+    }
+
+    private void requireGrant(
+            ServicePrincipal principal, Caller caller, Operation<?> operation, SdkPojo request) {
+        State root = authorizer.currentState();
+        AccountRegion region = Callers.namespace(root, caller.identity());
+        var scope = new Scope(root, root.in(region), region, "", principal.name());
+        PolicyDocument policy = operation.resourcePolicyOf(scope, request);
+        for (Permission needed : operation.permissionsOf(scope, request)) {
+            if (policy == null || !principal.isAllowed(policy, needed)) {
+                throw new WireException(
+                        WireException.Kind.DENIED,
+                        "%s does not exist, or its policy does not allow %s to perform %s."
+                                .formatted(needed.resource(), principal.name(), needed.action()));
+            }
         }
     }
 }

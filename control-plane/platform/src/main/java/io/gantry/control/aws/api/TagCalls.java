@@ -19,7 +19,13 @@ public record TagCalls<M>(
         Request<M, List<String>> untag) {
     /** The members that name a resource of any type. */
     static final List<String> RESOURCE_MEMBERS =
-            List.of("ResourceArn", "ResourceArns", "ResourceId", "Resources", "ResourceName");
+            List.of(
+                    "ResourceArn",
+                    "ResourceArns",
+                    "ResourceId",
+                    "Resources",
+                    "Resource",
+                    "ResourceName");
 
     /** Builds one request from the tags to add or the keys to remove. */
     public interface Request<M, T> {
@@ -44,7 +50,7 @@ public record TagCalls<M>(
                                     name ->
                                             members.put(
                                                     name,
-                                                    name.matches("(?i).*arns?|ResourceName")
+                                                    name.matches("(?i).*arns?|Resource(Name)?")
                                                             ? arn
                                                             : row.id()));
                     return members;

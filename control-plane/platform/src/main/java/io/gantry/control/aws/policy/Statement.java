@@ -3,6 +3,7 @@ package io.gantry.control.aws.policy;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A statement of a policy. */
@@ -21,6 +22,14 @@ public final class Statement {
             return negated;
         }
     }
+
+    /**
+     * Gantry does not evaluate these. An absent key would satisfy ForAllValues, so they count
+     * against the caller.
+     */
+    private static final Pattern ITEM_KEYS =
+            Pattern.compile(
+                    "(?i)dynamodb:(LeadingKeys|Attributes|FullTableScan|\\w+PartitionKeyValues)");
 
     private final String id;
     private final boolean allows;
@@ -68,7 +77,15 @@ public final class Statement {
                 && (resources == null
                         || resources.matches(
                                 resource -> resource.matchesArn(request.resource(), request)))
-                && conditions.stream().allMatch(condition -> condition.holds(request));
+                && conditions.stream()
+                        .allMatch(
+                                condition ->
+                                        lowerCaseAction.startsWith("dynamodb:")
+                                                        && ITEM_KEYS
+                                                                .matcher(condition.key())
+                                                                .matches()
+                                                ? !allows
+                                                : condition.holds(request));
     }
 
     /**

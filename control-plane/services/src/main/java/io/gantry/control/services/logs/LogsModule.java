@@ -15,6 +15,7 @@ import io.gantry.control.services.logs.api.LogGroups;
 import io.gantry.control.services.logs.api.LogStreams;
 import io.gantry.control.services.logs.api.MetricFilters;
 import io.gantry.control.services.logs.api.ResourcePolicies;
+import io.gantry.control.services.logs.api.SubscriptionFilters;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -36,6 +37,7 @@ public record LogsModule(NodeContext node) implements ServiceModule {
         new EventIngestion(node).declare(service);
         EventQueries.declare(service);
         MetricFilters.declare(service);
+        SubscriptionFilters.declare(service);
         ResourcePolicies.declare(service);
         LogDeliveries.declare(service);
         return List.of(service);

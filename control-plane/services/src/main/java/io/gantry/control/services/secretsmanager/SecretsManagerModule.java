@@ -5,13 +5,16 @@ import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
+import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.secretsmanager.api.RandomPasswords;
 import io.gantry.control.services.secretsmanager.api.SecretBatches;
 import io.gantry.control.services.secretsmanager.api.SecretLifecycle;
 import io.gantry.control.services.secretsmanager.api.SecretPolicies;
 import io.gantry.control.services.secretsmanager.api.SecretReads;
+import io.gantry.control.services.secretsmanager.api.SecretRotations;
 import io.gantry.control.services.secretsmanager.api.SecretValues;
 import io.gantry.control.services.secretsmanager.api.SecretWrites;
+import io.gantry.control.services.secretsmanager.controller.SecretRotator;
 import java.util.List;
 
 /** Serves Secrets Manager. */
@@ -24,10 +27,16 @@ public record SecretsManagerModule(NodeContext node, Authorizer authorizer)
         var values = new SecretValues(authorizer);
         new SecretWrites(values).declare(service);
         SecretLifecycle.declare(service);
+        SecretRotations.declare(service);
         new SecretReads(values).declare(service);
         SecretBatches.declare(service);
         SecretPolicies.declare(service);
         RandomPasswords.declare(service);
         return List.of(service);
+    }
+
+    @Override
+    public List<Controller> controllers() {
+        return List.of(SecretRotator.controller(node));
     }
 }

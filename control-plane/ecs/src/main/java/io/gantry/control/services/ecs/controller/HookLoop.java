@@ -132,7 +132,7 @@ public final class HookLoop {
         List<DeploymentLifecycleHook> configured = row.configuration().lifecycleHooks();
         DeploymentLifecycleHook meant = configured.get(hook.index());
         URI target = targets.address(meant.hookTargetArn());
-        if (target == null) {
+        if (target == null && FunctionArns.name(String.valueOf(meant.hookTargetArn())) == null) {
             log.atWarn()
                     .addKeyValue("deployment", row.key())
                     .addKeyValue("hook", meant.hookTargetArn())
@@ -162,7 +162,9 @@ public final class HookLoop {
         var call = new HookCall(realm, row, hook, meant);
         int asked = term;
         CompletableFuture<Webhooks.Answer> answer =
-                webhooks.forAccount(realm.account()).call(target, call.payload());
+                target == null
+                        ? webhooks.invoke(realm.home(), meant.hookTargetArn(), call.payload())
+                        : webhooks.forAccount(realm.account()).call(target, call.payload());
         var _ =
                 answer.whenComplete(
                         (reply, failure) ->

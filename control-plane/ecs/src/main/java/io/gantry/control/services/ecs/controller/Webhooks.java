@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.controller;
 
+import io.gantry.control.kernel.state.AccountRegion;
 import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,5 +25,11 @@ public interface Webhooks {
     /** The same with calls that use an account's share, if calls are limited. */
     default Webhooks forAccount(String account) {
         return this;
+    }
+
+    /** The same for a Lambda function, which the caller has authorized. */
+    default CompletableFuture<Answer> invoke(
+            AccountRegion region, String function, String payload) {
+        return CompletableFuture.completedFuture(new Answer(404, ""));
     }
 }

@@ -37,10 +37,12 @@ record StreamAsk(
 
     enum Kind {
         LOGS,
-        EXEC;
+        EXEC,
+        CALLS;
 
         private Set<String> parameters() {
             return switch (this) {
+                case CALLS -> Set.of();
                 case LOGS ->
                         Set.of(
                                 "cluster",

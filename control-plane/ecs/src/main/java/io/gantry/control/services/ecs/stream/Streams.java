@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.stream;
 
 import io.gantry.common.acs.AcsMessage.GantryStreamMessage;
 import io.gantry.common.model.ManagedTasks;
+import io.gantry.common.model.TaskId;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Caller;
@@ -16,6 +17,7 @@ import io.gantry.control.kernel.state.FairShare;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.ecs.auth.InstancePermissions;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.stream.StreamAsk.Kind;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -141,7 +143,7 @@ public final class Streams implements AutoCloseable {
                 throw new StreamRefused(
                         403,
                         "AccessDeniedException",
-                        "Only a key of the account may run commands in the task of a database or cache.");
+                        "Only a key of the account may run commands in the tasks that Gantry manages.");
             }
             Peer worker = call(ask, target, caller.identity());
             record.opened(target);
@@ -276,7 +278,11 @@ public final class Streams implements AutoCloseable {
                 id,
                 id,
                 base + WORKER_PATH + "?stream=" + id,
-                ask.kind() == Kind.LOGS ? GantryStreamMessage.LOGS : GantryStreamMessage.EXEC,
+                switch (ask.kind()) {
+                    case LOGS -> GantryStreamMessage.LOGS;
+                    case EXEC -> GantryStreamMessage.EXEC;
+                    case CALLS -> GantryStreamMessage.CALLS;
+                },
                 target.taskArn(),
                 target.container(),
                 ask.command(),
@@ -350,5 +356,10 @@ public final class Streams implements AutoCloseable {
 
     private String stops() {
         return "The node %s of the control plane stops; ask again.".formatted(settings.node());
+    }
+
+    boolean isAlive(AccountRegion region, TaskId id) {
+        Task task = ClusterState.of(replica.state()).in(region).tasks().get(id);
+        return !closed && task != null && task.alive();
     }
 }

@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.stream;
 
+import io.gantry.common.model.TaskId;
 import io.gantry.common.stream.Channel;
 import io.gantry.common.stream.StreamControl;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -10,7 +11,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class TaskCommands {
     private static final int MAX_OUTPUT_BYTES = 1 << 20;
 
+    private final Map<TaskId, CompletableFuture<TaskChannel>> channels = new ConcurrentHashMap<>();
     private volatile @Nullable Streams streams;
 
     /** Until this is called, all calls fail. */
@@ -42,6 +48,58 @@ public final class TaskCommands {
     public CompletableFuture<String> log(
             AccountRegion region, Task task, int lines, Duration timeout) {
         return open(region, ask(StreamAsk.Kind.LOGS, task, List.of(), lines), new byte[0], timeout);
+    }
+
+    /** The same, each with its time in front. */
+    public CompletableFuture<String> stampedLog(
+            AccountRegion region, Task task, int lines, Duration timeout) {
+        return open(
+                region,
+                new StreamAsk(
+                        StreamAsk.Kind.LOGS,
+                        task.cluster(),
+                        task.id().toString(),
+                        null,
+                        List.of(),
+                        false,
+                        0,
+                        0,
+                        false,
+                        lines,
+                        null,
+                        true),
+                new byte[0],
+                timeout);
+    }
+
+    /** False in a node without a network. */
+    public boolean isBound() {
+        return streams != null;
+    }
+
+    /** This node's channel to an engine or function; blocks while it is opened. */
+    public TaskChannel channel(AccountRegion region, Task task) throws IOException {
+        var opening = new CompletableFuture<TaskChannel>();
+        var known = channels.putIfAbsent(task.id(), opening);
+        if (known == null) {
+            try {
+                Streams bound = Objects.requireNonNull(streams, "The node is starting.");
+                opening.complete(
+                        TaskChannel.open(
+                                bound.call(
+                                        ask(StreamAsk.Kind.CALLS, task, List.of(), null), region),
+                                () -> bound.isAlive(region, task.id()),
+                                () -> channels.remove(task.id(), opening)));
+            } catch (RuntimeException unreachable) {
+                channels.remove(task.id(), opening);
+                opening.completeExceptionally(unreachable);
+            }
+        }
+        try {
+            return (known == null ? opening : known).join();
+        } catch (CompletionException failure) {
+            throw new IOException(Objects.requireNonNull(failure.getCause()).getMessage(), failure);
+        }
     }
 
     private static StreamAsk ask(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.http.OutboundClient;
 import io.gantry.control.http.OutboundPolicy;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class HttpWebhooksTest {
     private final CopyOnWriteArrayList<String> heard = new CopyOnWriteArrayList<>();
     private final OutboundClient client = new OutboundClient(OutboundPolicy.DEFAULT, List::of);
-    private final HttpWebhooks webhooks = new HttpWebhooks(client);
+    private final HttpWebhooks webhooks = new HttpWebhooks(client, new NodeCalls());
     private final HttpServer server;
 
     HttpWebhooksTest() throws IOException {

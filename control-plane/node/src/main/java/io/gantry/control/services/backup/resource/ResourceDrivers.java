@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 public record ResourceDrivers(List<ResourceDriver> all) {
     public static ResourceDrivers create(Authorizer authorizer) {
         return new ResourceDrivers(
-                List.of(new EbsDriver(), new EfsDriver(authorizer), new RdsDriver()));
+                List.of(
+                        new EbsDriver(),
+                        new EfsDriver(authorizer),
+                        new RdsDriver(),
+                        new DynamoDbDriver(authorizer)));
     }
 
     public ResourceDriver ofType(String type) {
@@ -39,7 +43,7 @@ public record ResourceDrivers(List<ResourceDriver> all) {
         String type = typeOf(arn);
         if (type == null) {
             throw ResourceDriver.failure(
-                    "Gantry backs up EBS volumes, EFS file systems and DB instances, not "
+                    "Gantry backs up EBS volumes, EFS file systems, DB instances and DynamoDB tables, not "
                             + arn
                             + ".");
         }

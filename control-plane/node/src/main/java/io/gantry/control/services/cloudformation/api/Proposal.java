@@ -26,7 +26,6 @@ import io.gantry.control.services.cloudformation.template.BoundTemplate;
 import io.gantry.control.services.cloudformation.template.Template;
 import io.gantry.control.services.cloudformation.template.TemplateException;
 import io.gantry.control.services.cloudformation.template.Transforms;
-import io.gantry.control.services.cloudformation.types.FunctionSupport;
 import io.gantry.control.services.cloudformation.types.ResourceTypes;
 import java.util.HashMap;
 import java.util.List;
@@ -99,13 +98,17 @@ record Proposal(
                     || template.source().has("Transform")
                     || body.contains("GetStackOutput")
                     || bound.resources().values().stream()
-                            .anyMatch(each -> each.type().matches("AWS::(RDS|ElastiCache)::.*"))) {
+                            .anyMatch(
+                                    each ->
+                                            each.type()
+                                                    .matches(
+                                                            "AWS::(RDS|ElastiCache|SQS|DynamoDB|Lambda(?!::Function))::.*|.*::(SubscriptionFilter|RotationSchedule)"))) {
                 context.requireLevel(StackState.EXTENSIONS_LEVEL, StackRequests.INVALID);
             }
             if (previous != null) {
                 Transforms.validateUpdate(template);
             }
-            FunctionSupport.validate(bound, skipped, templates.hasWebhook());
+
         } catch (TemplateException | ResourceException invalid) {
             throw masked(invalid, parameters);
         }

@@ -16,6 +16,7 @@ import io.gantry.control.services.cloudformation.deployment.StackCalls;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.resource.SkippedResource;
+import io.gantry.control.services.cloudformation.types.FunctionSupport;
 import io.gantry.control.services.cloudformation.types.ResourceReader;
 import java.time.Duration;
 import java.util.Map;
@@ -207,7 +208,14 @@ record ResourceRunner(PhaseRun run, boolean cancelled) {
                     }
                     return mask.during(() -> calls.call(request, token + '/' + change.step()));
                 },
-                run.providers().as(calls.identity()),
+                run.providers()
+                        .as(
+                                calls.identity(),
+                                id ->
+                                        FunctionSupport.isUnused(
+                                                run.template(),
+                                                id,
+                                                other -> run.skipReason(other) != null)),
                 stack,
                 new ResourceContext.Change(
                         change.token(),

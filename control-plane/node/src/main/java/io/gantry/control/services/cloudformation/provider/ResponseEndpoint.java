@@ -1,5 +1,6 @@
 package io.gantry.control.services.cloudformation.provider;
 
+import io.gantry.common.acs.AwsEndpoints;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.LogAccess;
@@ -21,8 +22,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
  */
 public record ResponseEndpoint(NodeContext node, StackDocuments documents)
         implements TransferEndpoint {
-    /** Neither a bucket name nor below /gantry/, where the server requires a signature. */
-    static final String PATH = "/_custom-resources/";
+    static final String PATH = AwsEndpoints.RESPONSE_PATH;
 
     private static final int MAX_RESPONSE_BYTES = 4096;
 
@@ -82,5 +82,10 @@ public record ResponseEndpoint(NodeContext node, StackDocuments documents)
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public boolean isAwsApi() {
+        return true;
     }
 }

@@ -1,26 +1,37 @@
 package io.gantry.control.services.cloudformation.provider;
 
+import io.gantry.common.stream.FunctionCalls;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.Authorizer;
+import io.gantry.control.aws.Destinations;
 import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.cloudformation.core.ProviderRequests;
 import io.gantry.control.services.cloudformation.core.ProviderRequests.Row;
 import io.gantry.control.services.cloudformation.deployment.StackDocuments;
 import io.gantry.control.services.cloudformation.resource.Providers;
 import io.gantry.control.services.cloudformation.resource.ResourceException;
 import io.gantry.control.services.ecs.controller.HookTargets;
+import io.gantry.control.services.lambda.core.FunctionName;
+import io.gantry.control.services.lambda.core.FunctionRevision;
+import io.gantry.control.services.lambda.core.LambdaState;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.lambda.model.InvokeRequest;
+import software.amazon.awssdk.services.lambda.model.InvokeResponse;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -29,8 +40,13 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class WebhookProviders {
     private static final int MAX_ATTEMPTS = 3;
+    private static final int MAX_OUTCOME_BYTES = 500;
     private static final long RETRY_MILLIS = 5_000;
     private static final long UNKNOWN_OUTCOME_MILLIS = 60_000;
+
+    /** Where a provider responds, and how it gets a request within a time. */
+    private record Target(
+            String responseUrl, BiFunction<String, Duration, CompletableFuture<String>> send) {}
 
     private final NodeContext node;
     private final StackDocuments documents;
@@ -58,11 +74,21 @@ public final class WebhookProviders {
     }
 
     /** The providers for a stack's role or caller. */
-    public Providers as(Identity identity) {
+    public Providers as(Identity identity, Predicate<String> unused) {
         return new Providers() {
             @Override
+            public boolean hasWebhook(String function) {
+                return WebhookProviders.this.hasWebhook(function);
+            }
+
+            @Override
+            public boolean isUnused(String logicalId) {
+                return unused.test(logicalId);
+            }
+
+            @Override
             public void validate(String functionArn) {
-                var _ = address(identity, functionArn);
+                var _ = target(identity, functionArn);
             }
 
             @Override
@@ -81,8 +107,7 @@ public final class WebhookProviders {
                 }
                 if (!sending && (row == null || needsRetry(row, now))) {
                     send(
-                            Callers.shareOf(node.replica().state(), identity),
-                            address(identity, functionArn),
+                            target(identity, functionArn),
                             request,
                             row == null
                                     ? new ProviderRequests.Attempt(
@@ -110,13 +135,13 @@ public final class WebhookProviders {
         }
         if (!outcome.isEmpty() && row.attempts() >= MAX_ATTEMPTS) {
             throw new ResourceException(
-                    "The webhook of the custom resource failed %d times: %s"
+                    "The function or webhook of the custom resource failed %d times: %s"
                             .formatted(row.attempts(), outcome));
         }
         return !outcome.isEmpty() && now >= row.attemptMillis() + RETRY_MILLIS;
     }
 
-    private URI address(Identity identity, String functionArn) {
+    private Target target(Identity identity, String functionArn) {
         if (!functionArn.matches("arn:aws:lambda:[^:]*:[^:]*:function:.+")) {
             throw new ResourceException("The ServiceToken must be the ARN of a Lambda function.");
         }
@@ -127,24 +152,44 @@ public final class WebhookProviders {
             throw new ResourceException(String.valueOf(denied.getMessage()));
         }
         URI address = functions.address(functionArn);
-        if (address == null) {
-            throw new ResourceException(
-                    "The setting 'functions' has no address for " + functionArn + '.');
+        State root = node.replica().state();
+        if (address != null) {
+            return new Target(
+                    publicUrl,
+                    (body, timeout) ->
+                            post(Callers.shareOf(root, identity), address, body, timeout));
         }
-        return address;
+        FunctionRevision function =
+                LambdaState.resolve(
+                        root.in(Callers.namespace(root, identity)),
+                        FunctionName.parse(functionArn),
+                        1);
+        if (function == null) {
+            throw new ResourceException(
+                    "Function not found, and the setting 'functions' has no address for "
+                            + functionArn
+                            + '.');
+        }
+        // The function's worker passes the response on. Only Node.js can be given another authority
+        // to trust.
+        return new Target(
+                String.valueOf(function.config().runtimeAsString()).startsWith("nodejs")
+                        ? "https://127.0.0.1"
+                        : "http://127.0.0.1:" + FunctionCalls.PORT,
+                (body, timeout) ->
+                        invoke(
+                                identity,
+                                Destinations.invocation(functionArn, body),
+                                node.clock().nowMillis() + timeout.toMillis()));
     }
 
     private void send(
-            String account,
-            URI address,
-            ObjectNode request,
-            ProviderRequests.Attempt attempt,
-            Duration timeout) {
+            Target target, ObjectNode request, ProviderRequests.Attempt attempt, Duration timeout) {
         String body =
                 request.deepCopy()
                         .put(
                                 "ResponseURL",
-                                publicUrl
+                                target.responseUrl()
                                         + ResponseEndpoint.PATH
                                         + attempt.id()
                                         + '/'
@@ -157,7 +202,8 @@ public final class WebhookProviders {
                         .thenCompose(
                                 committed ->
                                         committed.reply() instanceof Reply.Done
-                                                ? post(account, address, body, timeout)
+                                                ? target.send()
+                                                        .apply(body, timeout)
                                                         .thenCompose(
                                                                 outcome ->
                                                                         node.commands()
@@ -187,6 +233,38 @@ public final class WebhookProviders {
                             return response.status() / 100 == 2
                                     ? ""
                                     : "it answered with status " + response.status();
+                        });
+    }
+
+    /** The same for a function. Being throttled uses no attempt. */
+    private CompletableFuture<String> invoke(
+            Identity identity, InvokeRequest request, long endMillis) {
+        return node.calls()
+                .call(identity, request, InvokeResponse.class, null)
+                .thenApply(
+                        result -> {
+                            byte[] payload = result.payload().asByteArrayUnsafe();
+                            return result.functionError() == null
+                                    ? ""
+                                    : "it returned "
+                                            + new String(
+                                                    payload,
+                                                    0,
+                                                    Math.min(payload.length, MAX_OUTCOME_BYTES),
+                                                    StandardCharsets.UTF_8);
+                        })
+                .exceptionallyCompose(
+                        failure -> {
+                            var error = NodeCalls.error(failure).awsErrorDetails();
+                            if (!error.errorMessage().startsWith("Rate Exceeded")
+                                    || node.clock().nowMillis() > endMillis) {
+                                return CompletableFuture.completedFuture(error.errorMessage());
+                            }
+                            var later = new CompletableFuture<InvokeRequest>();
+                            node.loops()
+                                    .leader()
+                                    .after(Duration.ofSeconds(1), () -> later.complete(request));
+                            return later.thenCompose(again -> invoke(identity, again, endMillis));
                         });
     }
 }

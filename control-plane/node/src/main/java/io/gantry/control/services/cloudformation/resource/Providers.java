@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The webhooks that stand in for the Lambda functions behind custom resources. */
+/** The Lambda functions and webhooks behind custom resources. */
 public interface Providers {
-    /** Throws unless a function has a webhook and the stack may invoke it. */
+    /** Throws unless a function exists or has a webhook, and the stack may invoke it. */
     void validate(String functionArn);
 
     /**
@@ -17,4 +17,10 @@ public interface Providers {
      * @throws ResourceException if the request cannot be delivered, or after the timeout
      */
     @Nullable String poll(String functionArn, ObjectNode request, Duration timeout);
+
+    /** Whether the setting functions names it. */
+    boolean hasWebhook(String function);
+
+    /** Whether a function of the template only backs resources that Gantry implements or skips. */
+    boolean isUnused(String logicalId);
 }

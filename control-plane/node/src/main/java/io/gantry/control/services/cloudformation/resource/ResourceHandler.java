@@ -95,11 +95,10 @@ public final class ResourceHandler {
             return this;
         }
 
-        /** The same for all other properties of the schema. */
-        public Builder withoutEffectExcept(String property) {
-            withoutEffect.addAll(schema.properties());
-            withoutEffect.remove(property);
-            return properties(property);
+        /** Accepts all properties of the schema, and leaves rejections to the steps. */
+        public Builder allProperties() {
+            own.addAll(schema.properties());
+            return this;
         }
 
         /** Rejects members of a model whose promise Gantry would break. */

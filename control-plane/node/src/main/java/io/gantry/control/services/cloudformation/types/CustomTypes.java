@@ -15,7 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Custom resources, which follow CloudFormation's protocol with a webhook, and their functions. */
+/** Custom resources, which follow CloudFormation's protocol with a function or a webhook. */
 final class CustomTypes {
     static final String RESOURCE = "AWS::CloudFormation::CustomResource";
     static final String FUNCTION = "AWS::Lambda::Function";
@@ -26,23 +26,7 @@ final class CustomTypes {
     private CustomTypes() {}
 
     static List<ResourceHandler> all() {
-        return List.of(resource(), function());
-    }
-
-    /** Only has a name. {@link FunctionSupport} decides where a template may have one. */
-    private static ResourceHandler function() {
-        return ResourceHandler.of(FUNCTION)
-                .withoutEffectExcept("FunctionName")
-                .attributes("Arn")
-                .create(
-                        context -> {
-                            String name =
-                                    context.properties()
-                                            .text("FunctionName", context.stack().logicalId());
-                            context.setAttribute("Arn", context.arn("lambda", "function:" + name));
-                            return name;
-                        })
-                .build();
+        return List.of(resource());
     }
 
     private static ResourceHandler resource() {

@@ -1,9 +1,12 @@
 package io.gantry.control.services.cloudformation.types;
 
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.services.cloudformation.resource.ResourceContext;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import io.gantry.control.services.cloudformation.resource.Upserts;
 import java.util.List;
+import java.util.function.Supplier;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatchlogs.model.CreateLogGroupRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.CreateLogStreamRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteLogGroupRequest;
@@ -11,14 +14,16 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteLogStreamReque
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteMetricFilterRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteResourcePolicyRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteRetentionPolicyRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteSubscriptionFilterRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeMetricFiltersRequest;
-import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeMetricFiltersResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeResourcePoliciesRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeResourcePoliciesResponse;
+import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeSubscriptionFiltersRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutLogGroupDeletionProtectionRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutMetricFilterRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutResourcePolicyRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutRetentionPolicyRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.PutSubscriptionFilterRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.TagResourceRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.UntagResourceRequest;
 
@@ -30,7 +35,20 @@ final class LogsTypes {
     private LogsTypes() {}
 
     static List<ResourceHandler> all() {
-        return List.of(logGroup(), logStream(), metricFilter(), resourcePolicy());
+        return List.of(
+                logGroup(),
+                logStream(),
+                filter(
+                        "AWS::Logs::MetricFilter",
+                        PutMetricFilterRequest::builder,
+                        DescribeMetricFiltersRequest::builder,
+                        DeleteMetricFilterRequest::builder),
+                filter(
+                        "AWS::Logs::SubscriptionFilter",
+                        PutSubscriptionFilterRequest::builder,
+                        DescribeSubscriptionFiltersRequest::builder,
+                        DeleteSubscriptionFilterRequest::builder),
+                resourcePolicy());
     }
 
     static void updateTags(ResourceContext context, String arn) {
@@ -105,9 +123,13 @@ final class LogsTypes {
                 .build();
     }
 
-    private static ResourceHandler metricFilter() {
-        return ResourceHandler.of("AWS::Logs::MetricFilter")
-                .model(PutMetricFilterRequest::builder)
+    private static ResourceHandler filter(
+            String type,
+            Supplier<SdkPojo> put,
+            Supplier<SdkPojo> describe,
+            Supplier<SdkPojo> delete) {
+        return ResourceHandler.of(type)
+                .model(put)
                 .create(
                         context -> {
                             String name =
@@ -115,27 +137,32 @@ final class LogsTypes {
                                             .text(
                                                     "FilterName",
                                                     context.generatedName(MAX_NAME_LENGTH));
-                            var request =
-                                    context.request(DescribeMetricFiltersRequest.builder())
-                                            .filterNamePrefix(name);
+                            SdkPojo found =
+                                    context.call(
+                                            context.properties()
+                                                    .with("FilterNamePrefix", name)
+                                                    .into(describe.get()),
+                                            SdkPojo.class);
                             return Upserts.requireNew(
                                     name,
-                                    context
-                                            .call(request, DescribeMetricFiltersResponse.class)
-                                            .metricFilters()
-                                            .stream()
-                                            .anyMatch(filter -> filter.filterName().equals(name)));
+                                    RequestMembers.texts(
+                                                    found,
+                                                    "MetricFilters.FilterName",
+                                                    "SubscriptionFilters.FilterName")
+                                            .contains(name));
                         })
                 .configure(
                         context ->
                                 context.call(
-                                        context.request(PutMetricFilterRequest.builder())
-                                                .filterName(context.id())))
+                                        context.properties()
+                                                .with("FilterName", context.id())
+                                                .into(put.get())))
                 .delete(
                         context ->
                                 context.call(
-                                        context.request(DeleteMetricFilterRequest.builder())
-                                                .filterName(context.id())),
+                                        context.properties()
+                                                .with("FilterName", context.id())
+                                                .into(delete.get())),
                         GONE)
                 .build();
     }

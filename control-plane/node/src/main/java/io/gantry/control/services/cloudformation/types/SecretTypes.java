@@ -6,6 +6,7 @@ import io.gantry.control.services.cloudformation.resource.ResourceException;
 import io.gantry.control.services.cloudformation.resource.ResourceHandler;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.secretsmanager.model.CancelRotateSecretRequest;
 import software.amazon.awssdk.services.secretsmanager.model.CreateSecretRequest;
 import software.amazon.awssdk.services.secretsmanager.model.CreateSecretResponse;
 import software.amazon.awssdk.services.secretsmanager.model.DeleteResourcePolicyRequest;
@@ -15,6 +16,7 @@ import software.amazon.awssdk.services.secretsmanager.model.GetRandomPasswordRes
 import software.amazon.awssdk.services.secretsmanager.model.GetResourcePolicyRequest;
 import software.amazon.awssdk.services.secretsmanager.model.GetResourcePolicyResponse;
 import software.amazon.awssdk.services.secretsmanager.model.PutResourcePolicyRequest;
+import software.amazon.awssdk.services.secretsmanager.model.RotateSecretRequest;
 import software.amazon.awssdk.services.secretsmanager.model.TagResourceRequest;
 import software.amazon.awssdk.services.secretsmanager.model.UntagResourceRequest;
 import software.amazon.awssdk.services.secretsmanager.model.UpdateSecretRequest;
@@ -30,7 +32,7 @@ final class SecretTypes {
     private SecretTypes() {}
 
     static List<ResourceHandler> all() {
-        return List.of(secret(), resourcePolicy());
+        return List.of(secret(), resourcePolicy(), rotation());
     }
 
     private static ResourceHandler resourcePolicy() {
@@ -153,5 +155,29 @@ final class SecretTypes {
         } catch (JacksonException quotesTheTemplate) {
             throw invalid;
         }
+    }
+
+    private static ResourceHandler rotation() {
+        return ResourceHandler.of("AWS::SecretsManager::RotationSchedule")
+                .model(RotateSecretRequest::builder)
+                .properties("RotateImmediatelyOnUpdate")
+                .create(
+                        context ->
+                                context.identifiedBy(
+                                        "Id", context.properties().required("SecretId")))
+                .configure(
+                        context ->
+                                context.call(
+                                        context.request(RotateSecretRequest.builder())
+                                                .rotateImmediately(
+                                                        context.properties()
+                                                                .flag(
+                                                                        "RotateImmediatelyOnUpdate",
+                                                                        true))))
+                .delete(
+                        context ->
+                                context.call(context.request(CancelRotateSecretRequest.builder())),
+                        "ResourceNotFoundException")
+                .build();
     }
 }

@@ -33,7 +33,7 @@ final class SnsTypes {
         "DisplayName", "SignatureVersion", "TracingConfig", "FifoTopic", "ContentBasedDeduplication"
     };
     private static final String[] SUBSCRIPTION_ATTRIBUTES = {
-        "DeliveryPolicy", "FilterPolicy", "FilterPolicyScope", "RawMessageDelivery"
+        "DeliveryPolicy", "FilterPolicy", "FilterPolicyScope", "RawMessageDelivery", "RedrivePolicy"
     };
 
     private SnsTypes() {}
@@ -42,12 +42,11 @@ final class SnsTypes {
         return List.of(
                 topic(),
                 subscription(),
-                policy("AWS::SNS::TopicPolicy", "Topics", properties -> properties.texts("Topics"))
+                policy("AWS::SNS::TopicPolicy", properties -> properties.texts("Topics"))
                         .create(context -> context.identifiedBy("Id", context.token()))
                         .build(),
                 policy(
                                 "AWS::SNS::TopicInlinePolicy",
-                                "TopicArn",
                                 properties ->
                                         Stream.ofNullable(properties.text("TopicArn")).toList())
                         .create(context -> context.properties().required("TopicArn"))
@@ -179,35 +178,16 @@ final class SnsTypes {
     }
 
     private static ResourceHandler.Builder policy(
-            String type, String property, Function<Properties, List<String>> topics) {
-        return ResourceHandler.of(type)
-                .properties("PolicyDocument", property)
-                .configure(
-                        context -> {
-                            List<String> wanted = topics.apply(context.properties());
-                            wanted.forEach(
-                                    topic ->
-                                            context.call(
-                                                    setPolicy(topic)
-                                                            .attributeValue(
-                                                                    context.properties()
-                                                                            .document(
-                                                                                    "PolicyDocument"))));
-                            topics.apply(context.previous()).stream()
-                                    .filter(topic -> !wanted.contains(topic))
-                                    .forEach(topic -> resetPolicy(context, topic));
-                        })
-                .delete(
-                        context ->
-                                topics.apply(context.properties())
-                                        .forEach(topic -> resetPolicy(context, topic)));
-    }
-
-    private static SetTopicAttributesRequest.Builder setPolicy(String topic) {
-        return SetTopicAttributesRequest.builder().topicArn(topic).attributeName("Policy");
-    }
-
-    private static void resetPolicy(ResourceContext context, String topic) {
-        context.callIgnoring(setPolicy(topic).attributeValue(""), NOT_FOUND, "InvalidParameter");
+            String type, Function<Properties, List<String>> topics) {
+        return AttachedPolicies.of(
+                type,
+                topics,
+                (topic, policy) ->
+                        SetTopicAttributesRequest.builder()
+                                .topicArn(topic)
+                                .attributeName("Policy")
+                                .attributeValue(policy),
+                NOT_FOUND,
+                "InvalidParameter");
     }
 }

@@ -11,6 +11,7 @@ import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.codedeploy.controller.HookInvoker;
 import io.gantry.control.services.codedeploy.core.DeployCommands;
+import io.gantry.control.services.codedeploy.core.DeployState;
 import io.gantry.control.services.codedeploy.core.DeployState.GroupRow;
 import io.gantry.control.services.codedeploy.core.DeploymentRow;
 import io.gantry.control.services.codedeploy.core.DeploymentRow.Side;
@@ -23,8 +24,11 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Deployment;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.TaskSet;
+import io.gantry.control.services.iam.auth.ServiceRoles;
 import java.util.List;
 import java.util.Objects;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.codedeploy.model.ComputePlatform;
 import software.amazon.awssdk.services.codedeploy.model.CreateDeploymentRequest;
 import software.amazon.awssdk.services.codedeploy.model.CreateDeploymentResponse;
@@ -36,6 +40,7 @@ import software.amazon.awssdk.services.codedeploy.model.RevisionLocation;
 import software.amazon.awssdk.services.ecs.model.CreateTaskSetRequest;
 import software.amazon.awssdk.services.ecs.model.EcsException;
 import software.amazon.awssdk.services.ecs.model.LoadBalancer;
+import software.amazon.awssdk.services.lambda.model.GetFunctionConfigurationRequest;
 
 /** Serves CreateDeployment: validates the AppSpec against the service, and plans the deployment. */
 record DeploymentStarts(HookTargets hooks) {
@@ -125,9 +130,10 @@ record DeploymentStarts(HookTargets hooks) {
         spec.hooks()
                 .forEach(
                         (event, hook) -> {
-                            if (HookInvoker.address(hooks, hook) == null) {
+                            if (HookInvoker.address(hooks, hook) == null
+                                    && !isFunction(context, hook)) {
                                 throw AppSpec.invalid(
-                                        "The %s hook '%s' is neither a URL nor a function that the control plane has an address for."
+                                        "The %s hook '%s' is neither a URL nor a function that exists or has a webhook."
                                                 .formatted(event, hook));
                             }
                         });
@@ -219,6 +225,22 @@ record DeploymentStarts(HookTargets hooks) {
             throw AppSpec.invalid(
                     "ECS rejects the AppSpec for task definition %s: %s"
                             .formatted(spec.taskDefinition(), invalid.getMessage()));
+        }
+    }
+
+    private static boolean isFunction(RequestContext context, String hook) {
+        try {
+            context.node()
+                    .calls()
+                    .callBlocking(
+                            new ServiceRoles(DeployState.SERVICE_PRINCIPAL)
+                                    .ofAccount(context.region()),
+                            GetFunctionConfigurationRequest.builder().functionName(hook).build(),
+                            SdkPojo.class,
+                            null);
+            return true;
+        } catch (AwsServiceException missing) {
+            return false;
         }
     }
 }

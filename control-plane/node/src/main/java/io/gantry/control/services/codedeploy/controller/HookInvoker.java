@@ -31,8 +31,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Calls the hooks of AppSpecs as webhooks, at least once. A hook reports its result in its
- * response, or later with PutLifecycleEventHookExecutionStatus.
+ * Calls the hooks of AppSpecs as webhooks or functions, at least once. A hook reports its result in
+ * its response, or later with PutLifecycleEventHookExecutionStatus.
  */
 public final class HookInvoker implements Controller {
     private static final Logger log = LoggerFactory.getLogger(HookInvoker.class);
@@ -117,14 +117,9 @@ public final class HookInvoker implements Controller {
         if (!calling.add(execution)) {
             return;
         }
-        URI address = address(targets, Check.present(row.hook(), execution));
-        if (address == null) {
-            log.atWarn()
-                    .addKeyValue("execution", execution)
-                    .log("no address is known for the hook");
-            report(row, execution, Signal.FAILED);
-            return;
-        }
+        String hook = Check.present(row.hook(), execution);
+        URI address = address(targets, hook);
+        AccountRegion region = Check.present(replica.state().realm(), "realm").home();
         String denial = denialOf(row);
         if (denial != null) {
             log.atWarn()
@@ -141,8 +136,9 @@ public final class HookInvoker implements Controller {
                         .put("LifecycleEventHookExecutionId", execution)
                         .toString();
         var _ =
-                webhooks.forAccount(Check.present(replica.state().realm(), "realm").account())
-                        .call(address, payload)
+                (address == null
+                                ? webhooks.invoke(region, hook, payload)
+                                : webhooks.forAccount(region.account()).call(address, payload))
                         .whenComplete(
                                 (answer, failure) -> {
                                     Signal signal =

@@ -1,18 +1,33 @@
 package io.gantry.control.services.engines.core;
 
+import io.gantry.common.model.ManagedTasks;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ecs.model.KeyValuePair;
 
-/** The programs that hold data. */
+/**
+ * The programs that Gantry runs for its services: those that hold data, and the runtimes of
+ * functions.
+ */
 public enum Engine {
     /** The tag names the distribution, because another C library may sort indexes differently. */
     POSTGRES("postgres", 5432, "postgres:%s-bookworm", "17 13 14 15 16 18"),
     MARIADB("mysql", 3306, "mariadb:%s", "10.11 10.6 11.4 11.8"),
     MYSQL("mysql", 3306, "mysql:%s", "8.4 8.0"),
-    VALKEY("valkey", 6379, "valkey/valkey:%s", "9");
+    VALKEY("valkey", 6379, "valkey/valkey:%s", "9"),
+    ELASTICMQ("softwaremill/elasticmq:%s", "1.7.1"),
+    NODEJS("public.ecr.aws/lambda/nodejs:%s", "24 22 20 18 16"),
+    JAVA("public.ecr.aws/lambda/java:%s", "21 25 17 11 8.al2"),
+    PYTHON("public.ecr.aws/lambda/python:%s", "3.13 3.14 3.12 3.11 3.10 3.9 3.8"),
+    RUBY("public.ecr.aws/lambda/ruby:%s", "3.4 3.3 3.2"),
+    DOTNET("public.ecr.aws/lambda/dotnet:%s", "8 10"),
+    PROVIDED("public.ecr.aws/lambda/provided:%s", "al2023 al2");
 
     private final String scriptName;
     private final int port;
@@ -24,6 +39,11 @@ public enum Engine {
         this.port = port;
         this.image = image;
         this.versions = versions;
+    }
+
+    /** A program that needs no supervisor. */
+    Engine(String image, String versions) {
+        this("", 0, image, versions);
     }
 
     public String id() {
@@ -62,8 +82,12 @@ public enum Engine {
                             .orElseThrow(
                                     () ->
                                             new IllegalArgumentException(
-                                                    "'%s' is not postgres, mariadb, mysql or valkey"
-                                                            .formatted(parts[0])));
+                                                    "'%s' is not one of %s"
+                                                            .formatted(
+                                                                    parts[0],
+                                                                    Stream.of(values())
+                                                                            .map(Engine::id)
+                                                                            .toList())));
             String major =
                     parts.length == 1 ? engine.versions().getFirst() : engine.majorOf(parts[1]);
             if (major == null) {
@@ -76,6 +100,31 @@ public enum Engine {
 
         public String officialImage() {
             return engine.image.formatted(major);
+        }
+
+        /**
+         * A container with the operator's image, or else the one that its worker has built, or else
+         * the official one.
+         */
+        public ContainerDefinition.Builder container(
+                @Nullable String chosen, Map<String, String> variables) {
+            var all = new TreeMap<>(variables);
+            if (chosen == null) {
+                all.put(ManagedTasks.LOCAL_IMAGE, localImage());
+            }
+            return ContainerDefinition.builder()
+                    .name(engine.id())
+                    .image(chosen == null ? officialImage() : chosen)
+                    .versionConsistency("disabled")
+                    .environment(
+                            all.entrySet().stream()
+                                    .map(
+                                            each ->
+                                                    KeyValuePair.builder()
+                                                            .name(each.getKey())
+                                                            .value(each.getValue())
+                                                            .build())
+                                    .toList());
         }
 
         /** No registry has this name, so no task can replace the image by a pull. */

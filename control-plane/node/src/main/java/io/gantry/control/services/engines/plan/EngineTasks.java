@@ -1,28 +1,20 @@
 package io.gantry.control.services.engines.plan;
 
-import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.model.VpcNetwork;
-import io.gantry.control.aws.SdkTags;
-import io.gantry.control.services.ecs.core.state.GantryTag;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.engines.core.Engine;
 import io.gantry.control.services.engines.core.Member;
 import io.gantry.control.services.engines.core.ServerSpec;
 import io.gantry.control.services.engines.core.ServerView;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
 import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
-import software.amazon.awssdk.services.ecs.model.KeyValuePair;
 import software.amazon.awssdk.services.ecs.model.MountPoint;
 import software.amazon.awssdk.services.ecs.model.PlacementConstraint;
 import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
 import software.amazon.awssdk.services.ecs.model.ServiceVolumeConfiguration;
 import software.amazon.awssdk.services.ecs.model.SystemControl;
-import software.amazon.awssdk.services.ecs.model.Tag;
 import software.amazon.awssdk.services.ecs.model.Volume;
 
 /** Describes the task definition and the services of a server. */
@@ -64,34 +56,19 @@ final class EngineTasks {
             ServerSpec spec, @Nullable String image, String region) {
         Engine engine = spec.version().engine();
         var variables =
-                new TreeMap<>(
-                        Map.of(
-                                "GANTRY_SCRIPT",
-                                EngineFiles.script(engine),
-                                "GANTRY_ENGINE",
-                                engine.id(),
-                                "GANTRY_SERVER",
-                                spec.id()));
-        if (image == null) {
-            variables.put(ManagedTasks.LOCAL_IMAGE, spec.version().localImage());
-        }
+                Map.of(
+                        "GANTRY_SCRIPT",
+                        EngineFiles.script(engine),
+                        "GANTRY_ENGINE",
+                        engine.id(),
+                        "GANTRY_SERVER",
+                        spec.id());
         var container =
-                ContainerDefinition.builder()
-                        .name(engine.id())
-                        .image(image == null ? spec.version().officialImage() : image)
-                        .versionConsistency("disabled")
+                spec.version()
+                        .container(image, variables)
                         .user(engine == Engine.POSTGRES ? "0" : "999:999")
                         .entryPoint(DesiredState.command())
                         .command("supervise")
-                        .environment(
-                                variables.entrySet().stream()
-                                        .map(
-                                                each ->
-                                                        KeyValuePair.builder()
-                                                                .name(each.getKey())
-                                                                .value(each.getValue())
-                                                                .build())
-                                        .toList())
                         .dockerLabels(Map.of(DIGEST_LABEL, digest(spec)))
                         .cpu(spec.size().cpuUnits())
                         .linuxParameters(
@@ -168,19 +145,5 @@ final class EngineTasks {
                                                                 view.spec().storage().encrypted()))
                                 .build())
                 .build();
-    }
-
-    /** Its task has no lease, and is not preempted. */
-    static List<Tag> tags(Member member) {
-        return SdkTags.of(
-                new TreeMap<>(
-                        Map.of(
-                                GantryTag.VOLUME.key(),
-                                member.volumeId(),
-                                GantryTag.FENCING.key(),
-                                "off",
-                                GantryTag.PRIORITY.key(),
-                                "100")),
-                Tag::builder);
     }
 }

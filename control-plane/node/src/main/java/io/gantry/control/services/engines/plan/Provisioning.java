@@ -7,10 +7,7 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands.PutResource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.State;
-import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
-import io.gantry.control.services.ebs.core.SnapshotPlan;
-import io.gantry.control.services.ebs.core.Snapshots;
 import io.gantry.control.services.ebs.core.Volumes;
 import io.gantry.control.services.ec2.core.Ec2Change;
 import io.gantry.control.services.ec2.core.Ec2Ids;
@@ -19,7 +16,6 @@ import io.gantry.control.services.ec2.core.TaskInterface;
 import io.gantry.control.services.ec2.core.TaskInterfaces;
 import io.gantry.control.services.ec2.core.VpcRows;
 import io.gantry.control.services.ecs.api.service.ManagedServices;
-import io.gantry.control.services.ecs.core.command.DefinitionCommand;
 import io.gantry.control.services.ecs.core.command.ServiceCommand;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Service;
@@ -181,7 +177,7 @@ public final class Provisioning {
                             member.key(),
                             wanted,
                             count,
-                            EngineTasks.tags(member),
+                            MemberPlans.tags(member),
                             definition,
                             deployment.getAsLong(),
                             null,
@@ -217,19 +213,7 @@ public final class Provisioning {
                             volume.spec().toBuilder().size(spec.storage().sizeGib()).build()));
         }
         secure(member);
-        if (volume != null
-                && volume.attached()
-                && volume.data().status() == EbsVolume.Status.READY) {
-            commands.addAll(drainSnapshotDeletions(member));
-        }
-    }
-
-    /** No user can see or delete the snapshots that moved a volume. */
-    private List<Snapshots.Delete> drainSnapshotDeletions(Member member) {
-        return EbsState.snapshotsOf(state, member.volumeId())
-                .filter(row -> row.tags().containsKey(SnapshotPlan.FINAL_TAG))
-                .map(row -> new Snapshots.Delete(row.id()))
-                .toList();
+        commands.addAll(MemberPlans.tidy(member));
     }
 
     private void secure(Member member) {
@@ -261,27 +245,12 @@ public final class Provisioning {
         }
     }
 
-    /** The volume stays until its task has stopped and its snapshots have ended. */
     private void retire(Member member) {
-        EbsVolume volume = member.volume();
-        if (member.service() != null) {
-            commands.add(new ServiceCommand.DeleteService(member.key(), true));
-        } else if (volume != null
-                && !volume.attached()
-                && EbsState.snapshotsOf(state, member.volumeId())
-                        .noneMatch(row -> row.model().pending())) {
-            var deletions = new ArrayList<Command>(List.of(new Volumes.Delete(member.volumeId())));
-            deletions.addAll(drainSnapshotDeletions(member));
-            commands.add(Command.Atomic.of(deletions));
-        }
+        commands.addAll(MemberPlans.retire(member));
     }
 
     private void delete(TaskDefinitionRow row) {
-        commands.add(
-                Command.Atomic.of(
-                        List.of(
-                                new DefinitionCommand.DeregisterTaskDefinition(row.key()),
-                                new DefinitionCommand.DeleteTaskDefinitions(List.of(row.key())))));
+        commands.add(ManagedServices.delete(row.key()));
     }
 
     private void remove(boolean withoutBalancer) {

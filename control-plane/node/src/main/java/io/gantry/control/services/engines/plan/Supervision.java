@@ -1,14 +1,10 @@
 package io.gantry.control.services.engines.plan;
 
-import io.gantry.common.check.Check;
-import io.gantry.control.kernel.resource.Managed;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.services.ebs.core.EbsSnapshot;
 import io.gantry.control.services.ebs.core.EbsState;
-import io.gantry.control.services.ebs.core.EbsVolume;
-import io.gantry.control.services.ebs.core.VolumeTypes;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.engines.core.Failover;
@@ -24,7 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.ec2.model.Volume;
 
 /** Derives the next row of a server from the reports of its members. */
 public final class Supervision {
@@ -206,18 +201,7 @@ public final class Supervision {
                         ? EbsState.SNAPSHOTS.find(view.state(), storage.snapshotId())
                         : null;
         EbsSnapshot from = snapshot == null ? null : snapshot.model();
-        Volume spec =
-                Volume.builder()
-                        .size(storage.sizeGib())
-                        .encrypted(storage.encrypted())
-                        .volumeType("gp3")
-                        .availabilityZone(
-                                Check.present(view.state().realm(), "realm").region() + 'a')
-                        .build();
-        return new ResourceCommands.PutResource(
-                Resource.of(
-                                view.member(member).volumeId(),
-                                EbsVolume.of(VolumeTypes.complete(spec, from), from))
-                        .withTags(Managed.TAGS));
+        return MemberPlans.createVolume(
+                view.member(member), storage.sizeGib(), storage.encrypted(), from);
     }
 }

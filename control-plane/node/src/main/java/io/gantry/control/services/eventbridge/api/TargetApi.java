@@ -46,6 +46,7 @@ record TargetApi(TargetValidator validator) {
                             TargetKind.ECS_TASK,
                             TargetKind.LOG_GROUP,
                             TargetKind.TOPIC,
+                            TargetKind.QUEUE,
                             TargetKind.FUNCTION,
                             TargetKind.API_DESTINATION));
 
@@ -65,8 +66,7 @@ record TargetApi(TargetValidator validator) {
                         "QueryStringParameters")
                 .restricts(
                         "Targets.Arn",
-                        "ECS clusters, log groups, topics, functions and API destinations")
-                .withoutEffect("Targets.DeadLetterConfig");
+                        "ECS clusters, log groups, topics, functions and API destinations");
         service.write(RemoveTargetsRequest.class, TargetApi::remove)
                 .on(RULE)
                 .withoutEffect("Force");
@@ -75,13 +75,16 @@ record TargetApi(TargetValidator validator) {
     }
 
     /**
-     * A function has no resource policy, so without a role the caller must be allowed to invoke it.
+     * A webhook has no resource policy, so without a role the caller must be allowed to invoke it.
      */
-    private static List<Permission> invokedFunctions(SdkPojo request) {
+    private List<Permission> invokedFunctions(SdkPojo request) {
         return RequestMembers.structures(request, "Targets").stream()
                 .filter(target -> RequestMembers.text(target, "RoleArn").isEmpty())
                 .map(target -> RequestMembers.text(target, "Arn"))
-                .filter(arn -> TargetKind.of(arn) == TargetKind.FUNCTION)
+                .filter(
+                        arn ->
+                                TargetKind.of(arn) == TargetKind.FUNCTION
+                                        && validator.functions().address(arn) != null)
                 .map(arn -> Permission.of("lambda:InvokeFunction", arn))
                 .toList();
     }

@@ -119,19 +119,25 @@ public final class InvocationLoop implements RegionLoop.Step {
     private CompletableFuture<Long> attempt(
             RegionLoop.Scope scope, Invocation invocation, long now) {
         NodeContext node = scope.node();
+        var cipher = new FieldCipher(node.keyring(), scope.state());
         var metrics = new InvocationMetrics(node, scope.region());
         if (invocation.expiredAt(now)) {
-            metrics.dropped(invocation, "the event is older than the retry policy allows");
-            return CompletableFuture.completedFuture(0L);
+            String cause = "the event is older than the retry policy allows";
+            metrics.dropped(invocation, cause);
+            return cipher.canDecrypt(invocation.encrypted())
+                    ? giveUp(
+                            scope,
+                            new TargetEncryption(cipher).decrypt(invocation),
+                            "MaximumEventAgeInSeconds",
+                            cause)
+                    : CompletableFuture.completedFuture(0L);
         }
         if (invocation.attempts() > 0 && isRemoved(scope, invocation)) {
             return CompletableFuture.completedFuture(0L);
         }
         Invocation plain;
         try {
-            plain =
-                    new TargetEncryption(new FieldCipher(node.keyring(), scope.state()))
-                            .decrypt(invocation);
+            plain = new TargetEncryption(cipher).decrypt(invocation);
         } catch (AwsServiceException keyMissing) {
             if (!isRemoved(scope, invocation)) {
                 return CompletableFuture.failedFuture(keyMissing);
@@ -141,12 +147,13 @@ public final class InvocationLoop implements RegionLoop.Step {
         }
         metrics.attempted(invocation);
         return invoker.invoke(scope, plain)
-                .handle(
-                        (_, failure) -> {
-                            if (failure == null) {
-                                metrics.succeeded(invocation);
-                                return 0L;
-                            }
+                .thenApply(
+                        _ -> {
+                            metrics.succeeded(invocation);
+                            return 0L;
+                        })
+                .exceptionallyCompose(
+                        failure -> {
                             AwsServiceException error = NodeCalls.error(failure);
                             long retryAt =
                                     NodeCalls.isRetryable(error)
@@ -157,7 +164,29 @@ public final class InvocationLoop implements RegionLoop.Step {
                                                     .orElse(0)
                                             : 0;
                             metrics.attemptFailed(invocation, reason(error, plain), retryAt != 0);
-                            return retryAt;
+                            return retryAt == 0
+                                    ? giveUp(
+                                            scope,
+                                            plain,
+                                            error.awsErrorDetails().errorCode(),
+                                            reason(error, plain))
+                                    : CompletableFuture.completedFuture(retryAt);
+                        });
+    }
+
+    /** While its dead-letter queue is unavailable, an invocation is kept for up to two days. */
+    private static CompletableFuture<Long> giveUp(
+            RegionLoop.Scope scope, Invocation plain, String code, String cause) {
+        return TargetInvoker.deadLetter(scope, plain, code, cause)
+                .handle(
+                        (_, failure) -> {
+                            long now = scope.node().clock().nowMillis();
+                            return failure != null
+                                            && NodeCalls.isRetryable(NodeCalls.error(failure))
+                                            && now - plain.createdAtMillis()
+                                                    < 2_000L * Invocation.MAX_AGE_SECONDS
+                                    ? now + Duration.ofMinutes(1).toMillis()
+                                    : 0L;
                         });
     }
 

@@ -4,7 +4,9 @@ import io.gantry.common.check.Check;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.Destinations;
 import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.aws.policy.ServicePrincipal;
 import io.gantry.control.services.ecs.controller.HookTargets;
@@ -12,6 +14,7 @@ import io.gantry.control.services.eventbridge.core.Invocation;
 import io.gantry.control.services.iam.auth.ServiceRoles;
 import io.gantry.control.services.sns.api.TopicPolicies;
 import java.net.URI;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.ecs.model.RunTaskResponse;
@@ -39,6 +42,21 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
         String arn = invocation.target().arn();
         return switch (Check.present(TargetKind.of(arn), arn)) {
             case ECS_TASK -> call(scope, invocation, TargetRequests.runTask(invocation));
+            case QUEUE ->
+                    deliver(
+                            scope,
+                            invocation,
+                            invocation.target().roleArn() != null,
+                            Destinations.message(arn, invocation.payload(), Map.of())
+                                    .messageGroupId(
+                                            RequestMembers.isEmpty(
+                                                            invocation.target().sqsParameters())
+                                                    ? null
+                                                    : invocation
+                                                            .target()
+                                                            .sqsParameters()
+                                                            .messageGroupId())
+                                    .build());
             case TOPIC -> publish(scope, invocation);
             case OPERATION ->
                     call(scope, invocation, TargetRequests.operation(arn, invocation.payload()));
@@ -51,13 +69,17 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
                 yield DestinationTarget.post(scope, invocation);
             }
             case FUNCTION -> {
-                if (invocation.target().roleArn() != null) {
-                    authorize(scope, invocation, "lambda:InvokeFunction");
-                }
                 URI address = functions.address(arn);
+                boolean hasRole = invocation.target().roleArn() != null;
                 if (address == null) {
-                    throw new IllegalArgumentException(
-                            "The setting 'functions' has no address for " + arn + ".");
+                    yield deliver(
+                            scope,
+                            invocation,
+                            hasRole,
+                            Destinations.event(arn, invocation.payload()));
+                }
+                if (hasRole) {
+                    authorize(scope, invocation, "lambda:InvokeFunction");
                 }
                 yield new WebhookRequest(address.toString())
                         .postJson(
@@ -65,6 +87,56 @@ public record TargetInvoker(HookTargets functions, Authorizer authorizer) {
                                 invocation.payload());
             }
         };
+    }
+
+    /**
+     * Sends an invocation that was given up to its target's dead-letter queue, if that has one.
+     * Never throws.
+     */
+    public static CompletableFuture<?> deadLetter(
+            RegionLoop.Scope scope, Invocation invocation, String code, String message) {
+        String queue = RequestMembers.text(invocation.target(), "DeadLetterConfig.Arn");
+        var attributes =
+                Map.of(
+                        invocation.fromScheduler() ? "SCHEDULE_ARN" : "RULE_ARN",
+                        invocation.sourceArn(),
+                        "TARGET_ARN",
+                        invocation.target().arn(),
+                        "ERROR_CODE",
+                        code,
+                        "ERROR_MESSAGE",
+                        message,
+                        "RETRY_ATTEMPTS",
+                        Integer.toString(invocation.attempts()));
+        var done = CompletableFuture.completedFuture(queue);
+        return queue.isEmpty()
+                ? done
+                : done.thenCompose(
+                        _ ->
+                                deliver(
+                                        scope,
+                                        invocation,
+                                        invocation.fromScheduler(),
+                                        Destinations.message(
+                                                        queue, invocation.payload(), attributes)
+                                                .build()));
+    }
+
+    /** Without a role, the policy of the queue or function decides. */
+    private static CompletableFuture<?> deliver(
+            RegionLoop.Scope scope, Invocation invocation, boolean withRole, SdkPojo request) {
+        return withRole
+                ? call(scope, invocation, request)
+                : scope.node()
+                        .calls()
+                        .callAs(
+                                new ServicePrincipal(
+                                        invocation.principal(),
+                                        invocation.sourceArn(),
+                                        scope.region().account()),
+                                scope.region().region(),
+                                request,
+                                invocation.id());
     }
 
     private static CompletableFuture<?> publish(RegionLoop.Scope scope, Invocation invocation) {

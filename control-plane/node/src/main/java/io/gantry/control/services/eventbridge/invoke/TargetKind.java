@@ -1,6 +1,7 @@
 package io.gantry.control.services.eventbridge.invoke;
 
 import io.gantry.common.model.Arn;
+import io.gantry.control.aws.Destinations;
 import org.jspecify.annotations.Nullable;
 
 /** The kinds of resource that a rule or a schedule can invoke. */
@@ -8,6 +9,7 @@ public enum TargetKind {
     ECS_TASK,
     LOG_GROUP,
     TOPIC,
+    QUEUE,
     FUNCTION,
     API_DESTINATION,
     EVENT_BUS,
@@ -26,7 +28,10 @@ public enum TargetKind {
                     case "events:api-destination" -> API_DESTINATION;
                     case "events:event-bus" -> EVENT_BUS;
                     case "scheduler:aws-sdk" -> OPERATION;
-                    default -> arn.service().equals("sns") ? TOPIC : null;
+                    default ->
+                            arn.service().equals("sns")
+                                    ? TOPIC
+                                    : Destinations.isQueue(text) ? QUEUE : null;
                 };
     }
 }

@@ -2,6 +2,7 @@ package io.gantry.control.services.eventbridge.invoke;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.ecs.controller.HookTargets;
 import io.gantry.control.services.eventbridge.pattern.EventJson;
@@ -37,9 +38,10 @@ public record TargetValidator(HookTargets functions) {
                 && target.roleArn() == null) {
             throw new IllegalArgumentException("RoleArn is required for target " + arn + ".");
         }
-        if (kind == TargetKind.FUNCTION && functions.address(target.arn()) == null) {
-            throw new IllegalArgumentException(
-                    "The setting 'functions' has no address for " + arn + ".");
+        if (kind == TargetKind.QUEUE
+                && target.arn().endsWith(".fifo")
+                && RequestMembers.isEmpty(target.sqsParameters())) {
+            throw new IllegalArgumentException("SqsParameters must be specified for a FIFO queue.");
         }
         if (kind == TargetKind.OPERATION) {
             TargetRequests.operation(target.arn(), input(target));

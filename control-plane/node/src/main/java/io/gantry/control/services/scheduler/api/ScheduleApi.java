@@ -58,6 +58,7 @@ public record ScheduleApi(TargetValidator validator) {
                     EnumSet.of(
                             TargetKind.ECS_TASK,
                             TargetKind.TOPIC,
+                            TargetKind.QUEUE,
                             TargetKind.FUNCTION,
                             TargetKind.EVENT_BUS,
                             TargetKind.OPERATION));
@@ -245,7 +246,7 @@ public record ScheduleApi(TargetValidator validator) {
                         return kind;
                     });
         }
-        if (kind != TargetKind.TOPIC && !input.isEmpty()) {
+        if (kind != TargetKind.TOPIC && kind != TargetKind.QUEUE && !input.isEmpty()) {
             ErrorType.VALIDATION.parsing(
                     "Invalid Input. ",
                     () -> EventJson.parse(input.replace("<aws.scheduler.attempt-number>", "1")));

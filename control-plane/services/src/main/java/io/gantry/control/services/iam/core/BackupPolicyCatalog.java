@@ -24,14 +24,16 @@ final class BackupPolicyCatalog {
                         Allow.of(
                                 DESCRIBE,
                                 "elasticfilesystem:Backup ec2:CreateSnapshot DeleteSnapshot"),
-                        Allow.of("rds:CreateDBSnapshot AddTagsToResource"),
+                        Allow.of(
+                                "rds:CreateDBSnapshot AddTagsToResource dynamodb:StartAwsBackupJob"),
                         Allow.of("ec2:CreateTags").on("arn:aws:ec2:*::snapshot/*")),
                 policy(
                         "service-role/AWSBackupServiceRolePolicyForRestores",
                         Allow.of(
                                 DESCRIBE,
                                 "ec2:CreateVolume DeleteVolume elasticfilesystem:Restore CreateFileSystem DeleteFileSystem TagResource"),
-                        Allow.of("rds:RestoreDBInstanceFromDBSnapshot AddTagsToResource"),
+                        Allow.of(
+                                "rds:RestoreDBInstanceFromDBSnapshot AddTagsToResource dynamodb:RestoreTableFromAwsBackup"),
                         Allow.of("ec2:CreateTags")
                                 .when("StringEquals", "ec2:CreateAction", "CreateVolume")),
                 policy(

@@ -23,6 +23,12 @@ final class ReadActions {
             codedeploy:BatchGet*
             codedeploy:Get*
             codedeploy:List*
+            dynamodb:BatchGet*
+            dynamodb:Describe*
+            dynamodb:Get*
+            dynamodb:List*
+            dynamodb:Query
+            dynamodb:Scan
             ec2:Describe*
             ec2:Get*
             ecr:BatchCheck*
@@ -48,6 +54,8 @@ final class ReadActions {
             kms:Describe*
             kms:Get*
             kms:List*
+            lambda:Get*
+            lambda:List*
             logs:Describe*
             logs:FilterLogEvents
             logs:Get*
@@ -74,6 +82,9 @@ final class ReadActions {
             servicediscovery:List*
             sns:Get*
             sns:List*
+            sqs:Get*
+            sqs:List*
+            sqs:ReceiveMessage
             ssm:Describe*
             ssm:Get*
             ssm:List*

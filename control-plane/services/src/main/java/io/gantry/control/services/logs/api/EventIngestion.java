@@ -84,6 +84,7 @@ public final class EventIngestion {
                             ? context.log().commit(append)
                             : context.log().commitUnconditionally(append));
             MetricFilters.apply(context, stream.group(), events.subList(duplicates, events.size()));
+            SubscriptionFilters.apply(context, stream, events.subList(duplicates, events.size()));
         }
         return PutLogEventsResponse.builder()
                 .nextSequenceToken(Long.toString(stream.nextSequence() + events.size()))

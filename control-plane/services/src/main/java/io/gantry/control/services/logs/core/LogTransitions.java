@@ -71,10 +71,9 @@ public final class LogTransitions {
                     "ValidationException", "The log group has deletion protection enabled.");
         }
         LogsState.streams(tx, name, "").toList().forEach(stream -> remove(tx, stream));
-        METRIC_FILTERS
-                .list(tx, name + ':')
-                .toList()
-                .forEach(filter -> METRIC_FILTERS.delete(tx, filter.id()));
+        for (var type : List.of(METRIC_FILTERS, LogsState.SUBSCRIPTION_FILTERS)) {
+            type.list(tx, name + ':').toList().forEach(filter -> type.delete(tx, filter.id()));
+        }
         return GROUPS.delete(tx, name);
     }
 

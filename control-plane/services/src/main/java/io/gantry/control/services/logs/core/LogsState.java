@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.services.cloudwatchlogs.model.LogGroup;
 import software.amazon.awssdk.services.cloudwatchlogs.model.MetricFilter;
 import software.amazon.awssdk.services.cloudwatchlogs.model.ResourcePolicy;
+import software.amazon.awssdk.services.cloudwatchlogs.model.SubscriptionFilter;
 
 /** Declares the state of CloudWatch Logs. */
 public final class LogsState {
@@ -65,9 +66,18 @@ public final class LogsState {
 
     private LogsState() {}
 
+    /** Subscription filters by {@code group:name}. */
+    public static final ResourceType<SubscriptionFilter> SUBSCRIPTION_FILTERS =
+            ResourceType.of(
+                            "logs.subscriptionFilters",
+                            SubscriptionFilter.class,
+                            _ -> notFound("subscription filter"))
+                    .build();
+
     public static void declare(Schema.Builder schema) {
         GROUPS.declare(schema);
         METRIC_FILTERS.declare(schema);
+        SUBSCRIPTION_FILTERS.declare(schema);
         POLICIES.declare(schema);
         Deliveries.declare(schema);
         schema.tables(STREAMS, SEGMENTS, USAGE, LogUsage.GROUPS)

@@ -10,10 +10,11 @@ import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.services.s3.core.ObjectData;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a small object for another service, with the permissions of a caller. */
+/** Reads an object for another service, with the permissions of a caller. */
 public record ObjectReader(NodeContext node, Authorizer authorizer) {
     /**
      * The bytes of an object. Blocks.
@@ -27,6 +28,19 @@ public record ObjectReader(NodeContext node, Authorizer authorizer) {
             String key,
             @Nullable String versionId,
             int maxBytes) {
+        var bytes = new ByteArrayOutputStream();
+        copy(identity, bucket, key, versionId, maxBytes, bytes);
+        return bytes.toByteArray();
+    }
+
+    /** The same into a stream. */
+    public void copy(
+            Identity identity,
+            String bucket,
+            String key,
+            @Nullable String versionId,
+            int maxBytes,
+            OutputStream out) {
         Permission needed = BucketCall.permission("s3:GetObject", bucket, key, versionId);
         try {
             BucketCall call =
@@ -43,9 +57,7 @@ public record ObjectReader(NodeContext node, Authorizer authorizer) {
                     data.size() <= maxBytes,
                     "EntityTooLarge",
                     "The object is larger than " + maxBytes + " bytes.");
-            var bytes = new ByteArrayOutputStream();
-            ObjectRange.whole(data).writeTo(node.contents(), bytes);
-            return bytes.toByteArray();
+            ObjectRange.whole(data).writeTo(node.contents(), out);
         } catch (WireException denied) {
             throw AwsErrors.of(403, "AccessDenied", String.valueOf(denied.getMessage()));
         } catch (IOException failure) {

@@ -89,7 +89,8 @@ public record SecretReads(SecretValues values) {
     }
 
     private static SdkPojo describe(RequestContext context, DescribeSecretRequest request) {
-        SecretListEntry entry = entry(SECRET.get(context, request));
+        SecretListEntry entry =
+                SecretRotations.describe(context.state(), entry(SECRET.get(context, request)));
         return ModelCopy.into(DescribeSecretResponse.builder(), entry)
                 .versionIdsToStages(entry.secretVersionsToStages())
                 .build();
@@ -133,7 +134,7 @@ public record SecretReads(SecretValues values) {
                 descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
         var page = PAGING.page(request, rows, row -> sortKey(row, sortBy), order);
         return ListSecretsResponse.builder()
-                .secretList(page.map(SecretReads::entry))
+                .secretList(page.map(row -> SecretRotations.describe(context.state(), entry(row))))
                 .nextToken(page.nextToken())
                 .build();
     }

@@ -36,6 +36,7 @@ public final class SecretsState {
 
     public static void declare(Schema.Builder schema) {
         SECRETS.declare(schema);
+        Rotation.TYPE.declare(schema);
         schema.command(
                         "secretsmanager.scheduleDeletion",
                         2,

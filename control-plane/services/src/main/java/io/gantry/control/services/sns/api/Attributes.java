@@ -2,6 +2,7 @@ package io.gantry.control.services.sns.api;
 
 import static io.gantry.control.services.sns.api.SnsRequests.require;
 
+import io.gantry.control.aws.Destinations;
 import io.gantry.control.services.sns.controller.SnsSettings;
 import io.gantry.control.services.sns.core.DeliveryPolicy;
 import io.gantry.control.services.sns.core.SnsJson;
@@ -60,7 +61,14 @@ final class Attributes {
                                 require(
                                         value.matches("MessageAttributes|MessageBody"),
                                         "FilterPolicyScope must be MessageAttributes or MessageBody");
-                        case "RedrivePolicy", "ReplayPolicy", "SubscriptionRoleArn" ->
+                        case "RedrivePolicy" ->
+                                require(
+                                        Destinations.isQueue(
+                                                SnsJson.object(value)
+                                                        .path("deadLetterTargetArn")
+                                                        .asString("")),
+                                        "RedrivePolicy: deadLetterTargetArn must be the ARN of a queue");
+                        case "ReplayPolicy", "SubscriptionRoleArn" ->
                                 throw SnsRequests.invalid("Gantry does not support " + name);
                         default -> throw SnsRequests.invalid("AttributeName " + name);
                     }

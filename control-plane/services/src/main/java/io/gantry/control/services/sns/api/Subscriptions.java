@@ -7,6 +7,8 @@ import static io.gantry.control.services.sns.core.SnsState.SUBSCRIPTIONS;
 
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.IdSource;
+import io.gantry.control.aws.Destinations;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.FieldCipher;
 import io.gantry.control.aws.Pages;
 import io.gantry.control.aws.RequestContext;
@@ -55,7 +57,7 @@ import software.amazon.awssdk.services.sns.model.UnsubscribeRequest;
 public record Subscriptions(SnsSettings settings) {
     private static final int MAX_ENDPOINT_LENGTH = 2_048;
     private static final String ATTRIBUTES =
-            "RawMessageDelivery, DeliveryPolicy, FilterPolicy or FilterPolicyScope";
+            "RawMessageDelivery, DeliveryPolicy, RedrivePolicy, FilterPolicy or FilterPolicyScope";
 
     public void declare(ServiceApi service, RequestContexts contexts) {
         service.write(SubscribeRequest.class, this::subscribe)
@@ -64,7 +66,7 @@ public record Subscriptions(SnsSettings settings) {
                 .condition("sns:Endpoint", SubscribeRequest::endpoint)
                 .alsoNeeds((_, request) -> invocation(request))
                 .sensitive("Endpoint")
-                .restricts("Protocol", "http, https, lambda, email or email-json")
+                .restricts("Protocol", "http, https, sqs, lambda, email or email-json")
                 .restricts("Attributes", ATTRIBUTES);
         service.writeVoid(UnsubscribeRequest.class, Subscriptions::unsubscribe)
                 .on(TOPIC, Subscriptions::topicOf);
@@ -94,11 +96,13 @@ public record Subscriptions(SnsSettings settings) {
     }
 
     /**
-     * A function has no resource policy and confirms nothing, so the caller must be allowed to
+     * A webhook has no resource policy and confirms nothing, so the caller must be allowed to
      * invoke it.
      */
-    private static List<Permission> invocation(SubscribeRequest request) {
-        return "lambda".equalsIgnoreCase(request.protocol()) && request.endpoint() != null
+    private List<Permission> invocation(SubscribeRequest request) {
+        return "lambda".equalsIgnoreCase(request.protocol())
+                        && request.endpoint() != null
+                        && settings.functions().apply(request.endpoint()) != null
                 ? List.of(Permission.of("lambda:InvokeFunction", request.endpoint()))
                 : List.of();
     }
@@ -146,6 +150,9 @@ public record Subscriptions(SnsSettings settings) {
         String protocol = request.protocol().toLowerCase(Locale.ROOT);
         String endpoint = Objects.requireNonNullElse(request.endpoint(), "");
         validateEndpoint(protocol, endpoint);
+        if (protocol.equals("sqs")) {
+            context.requireLevel(3, new ErrorType("InvalidParameter"));
+        }
         IdSource ids = context.node().ids();
         String uuid = ids.uuid().toString();
         var token = new byte[32];
@@ -157,7 +164,7 @@ public record Subscriptions(SnsSettings settings) {
                         endpoint,
                         Attributes.ofSubscription(settings, Map.of(), request.attributes()),
                         HexFormat.of().formatHex(token),
-                        protocol.equals("lambda"),
+                        protocol.matches("lambda|sqs"),
                         null);
         SubscriptionRow encrypted = encrypt(context, topic.id(), wanted);
         var stored =
@@ -209,14 +216,17 @@ public record Subscriptions(SnsSettings settings) {
                             "Endpoint must be a URL that matches the specified protocol");
             case "lambda" ->
                     SnsRequests.require(
-                            endpoint.matches("arn:[^:]+:lambda:[^:]*:[^:]*:function:.+")
-                                    && settings.functions().apply(endpoint) != null,
-                            "Endpoint must be the ARN of a function that the setting functions names");
+                            endpoint.matches("arn:[^:]+:lambda:[^:]*:[^:]*:function:.+"),
+                            "Endpoint must be the ARN of a function");
+            case "sqs" ->
+                    SnsRequests.require(
+                            Destinations.isQueue(endpoint) && !endpoint.endsWith(".fifo"),
+                            "Endpoint must be the ARN of a standard queue");
             case "email", "email-json" ->
                     SnsRequests.require(endpoint.indexOf('@') > 0, "Email address");
             default ->
                     throw SnsRequests.invalid(
-                            "Gantry does not support the protocol %s. Use http, https or lambda."
+                            "Gantry does not support the protocol %s. Use http, https, sqs or lambda."
                                     .formatted(protocol));
         }
     }
@@ -281,7 +291,7 @@ public record Subscriptions(SnsSettings settings) {
                         "PendingConfirmation",
                         String.valueOf(!row.confirmed()),
                         "ConfirmationWasAuthenticated",
-                        String.valueOf(row.protocol().equals("lambda")),
+                        String.valueOf(row.protocol().matches("lambda|sqs")),
                         "RawMessageDelivery",
                         String.valueOf(row.isRaw())));
         if (SnsJson.orMissing(attributes.getOrDefault("FilterPolicy", "{}")).isEmpty()) {

@@ -6,7 +6,6 @@ import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.metric.MetricId;
 import io.gantry.control.aws.metric.Statistics;
-import io.gantry.control.aws.webhook.WebhookClient;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceType;
@@ -18,8 +17,6 @@ import io.gantry.control.services.sns.core.Message;
 import io.gantry.control.services.sns.core.SnsState;
 import io.gantry.control.services.sns.core.SubscriptionRow;
 import io.gantry.control.services.sns.core.TopicRow;
-import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -35,7 +32,11 @@ import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
  */
 public final class DeliveryLoop implements RegionLoop.Step {
     private static final Logger log = LoggerFactory.getLogger(DeliveryLoop.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final long RETRY_MILLIS = 20_000;
+
+    /** How long a message waits for a queue or for Lambda. */
+    private static final long MAX_AGE_MILLIS = Duration.ofDays(1).toMillis();
+
     private static final int MAX_CALLS_PER_SUBSCRIPTION = 8;
     private static final int MAX_CALLS = 128;
 
@@ -107,56 +108,64 @@ public final class DeliveryLoop implements RegionLoop.Step {
                         row.id());
         DeliveryPolicy policy =
                 DeliveryPolicy.of(topic.model().attributes(), subscription.attributes());
-        Envelope envelope =
-                Envelope.of(subscription, message, policy.contentType(), settings.apiUrl());
-        URI target =
-                subscription.isHttp()
-                        ? URI.create(subscription.endpoint())
-                        : settings.functions().apply(subscription.endpoint());
-        CompletableFuture<WebhookClient.Response> call =
-                target == null
-                        ? CompletableFuture.failedFuture(
-                                new IOException("the setting functions does not name the function"))
-                        : scope.node()
-                                .calls()
-                                .webhooks(scope.region().account())
-                                .post(target, envelope.headers(), envelope.body(), TIMEOUT);
-        return call.handle(
-                (response, failure) -> {
-                    long now = scope.node().clock().nowMillis();
-                    boolean retryable =
-                            failure != null || response.status() >= 500 || response.status() == 429;
-                    if (retryable && delivery.failures() < policy.delays().size()) {
-                        return now + 1_000L * policy.delays().get(delivery.failures());
-                    }
-                    boolean delivered = failure == null && response.status() < 300;
-                    if (!delivered) {
-                        log.atWarn()
-                                .addKeyValue("subscription", subscription.arn())
-                                .addKeyValue(
-                                        "cause",
-                                        failure == null
-                                                ? "status " + response.status()
-                                                : failure.toString())
-                                .log("an SNS message was not delivered");
-                    }
-                    if (!delivery.message().confirmation()) {
-                        scope.node()
-                                .metrics()
-                                .record(
-                                        scope.region(),
-                                        MetricId.of(
-                                                "AWS/SNS",
-                                                delivered
-                                                        ? "NumberOfNotificationsDelivered"
-                                                        : "NumberOfNotificationsFailed",
-                                                "TopicName",
-                                                topic.id()),
-                                        StandardUnit.COUNT,
-                                        now,
-                                        Statistics.of(1));
-                    }
-                    return 0L;
-                });
+        var sender =
+                new Sender(
+                        scope,
+                        settings,
+                        subscription,
+                        message,
+                        Envelope.of(
+                                subscription, message, policy.contentType(), settings.apiUrl()));
+        return sender.send().thenCompose(outcome -> next(sender, delivery, policy, outcome));
+    }
+
+    private static CompletableFuture<Long> next(
+            Sender sender, Delivery delivery, DeliveryPolicy policy, Sender.Outcome outcome) {
+        RegionLoop.Scope scope = sender.scope();
+        SubscriptionRow subscription = sender.subscription();
+        Message message = sender.message();
+        long now = scope.node().clock().nowMillis();
+
+        if (outcome.isRetryable() && delivery.failures() < policy.delays().size()) {
+            return CompletableFuture.completedFuture(
+                    now + 1_000L * policy.delays().get(delivery.failures()));
+        }
+        if (outcome.isRetryable()
+                && sender.webhook() == null
+                && now - message.atMillis() < MAX_AGE_MILLIS) {
+            return CompletableFuture.completedFuture(now + RETRY_MILLIS);
+        }
+        boolean delivered = outcome.status() < 300;
+        if (!delivered) {
+            log.atWarn()
+                    .addKeyValue("subscription", subscription.arn())
+                    .addKeyValue("cause", outcome.cause())
+                    .log("an SNS message was not delivered");
+        }
+        if (!delivery.message().confirmation()) {
+            scope.node()
+                    .metrics()
+                    .record(
+                            scope.region(),
+                            MetricId.of(
+                                    "AWS/SNS",
+                                    delivered
+                                            ? "NumberOfNotificationsDelivered"
+                                            : "NumberOfNotificationsFailed",
+                                    "TopicName",
+                                    subscription.topicArn().replaceFirst(".*:", "")),
+                            StandardUnit.COUNT,
+                            now,
+                            Statistics.of(1));
+        }
+        return delivered || message.confirmation() || subscription.deadLetterQueue().isEmpty()
+                ? CompletableFuture.completedFuture(0L)
+                : sender.toQueue(subscription.deadLetterQueue())
+                        .thenApply(
+                                dead ->
+                                        dead.isRetryable()
+                                                        && now - message.atMillis() < MAX_AGE_MILLIS
+                                                ? now + RETRY_MILLIS
+                                                : 0L);
     }
 }

@@ -36,7 +36,7 @@ public record Envelope(Map<String, String> headers, String body) {
                         .put("Type", type)
                         .put("MessageId", message.id())
                         .put("TopicArn", subscription.topicArn());
-        if (message.subject() != null || !subscription.isHttp()) {
+        if (message.subject() != null || subscription.isFunction()) {
             json.put("Subject", message.subject());
         }
         json.put("Message", message.text())
@@ -51,7 +51,7 @@ public record Envelope(Map<String, String> headers, String body) {
         String unsubscribe =
                 "%s?Action=Unsubscribe&Version=2010-03-31&SubscriptionArn=%s"
                         .formatted(apiUrl, subscription.arn());
-        if (!subscription.isHttp()) {
+        if (subscription.isFunction()) {
             json.put("UnsubscribeUrl", unsubscribe).withObjectProperty("MessageAttributes");
             ObjectNode event = JsonMapper.shared().createObjectNode();
             event.putArray("Records")
@@ -75,7 +75,8 @@ public record Envelope(Map<String, String> headers, String body) {
                                 message.id(),
                                 "x-amz-sns-topic-arn",
                                 subscription.topicArn()));
-        String credentials = URI.create(subscription.endpoint()).getUserInfo();
+        String credentials =
+                subscription.isHttp() ? URI.create(subscription.endpoint()).getUserInfo() : null;
         if (credentials != null) {
             headers.put(
                     "authorization",

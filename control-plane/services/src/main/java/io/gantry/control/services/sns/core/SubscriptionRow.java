@@ -33,6 +33,17 @@ public record SubscriptionRow(
         return protocol.startsWith("http");
     }
 
+    public boolean isFunction() {
+        return protocol.equals("lambda");
+    }
+
+    /** Empty if it has none. */
+    public String deadLetterQueue() {
+        return SnsJson.orMissing(attributes.getOrDefault("RedrivePolicy", "{}"))
+                .path("deadLetterTargetArn")
+                .asString("");
+    }
+
     public boolean isRaw() {
         return Boolean.parseBoolean(attributes.get("RawMessageDelivery"));
     }

@@ -2,6 +2,7 @@ package io.gantry.control.services.ecs.agent.payload;
 
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AwsEndpoints;
+import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.services.ecs.core.state.Cluster;
@@ -22,10 +23,14 @@ final class EndpointPayloads {
     static List<AcsTask.Attachment> of(
             ClusterState state, InstallationIdentity realm, Task task, TaskDefinitionRow row) {
         Worker worker = state.workers().get(task.worker());
+        boolean function =
+                task.cluster().equals(ManagedTasks.CLUSTER)
+                        && task.containers().getFirst().name().equals(ManagedTasks.FUNCTION);
         if (worker == null
                 || !worker.attributes().containsKey(AwsEndpoints.CAPABILITY)
-                || TaskRoles.assumedBy(realm, task, row).stream()
-                        .noneMatch(AssumedRole::application)) {
+                || (!function
+                        && TaskRoles.assumedBy(realm, task, row).stream()
+                                .noneMatch(AssumedRole::application))) {
             return List.of();
         }
         Service service = task.service() == null ? null : state.services().get(task.service());
@@ -35,7 +40,7 @@ final class EndpointPayloads {
         List<String> chosen = GantryTag.AWS_ENDPOINTS.namesIn(tags, cluster);
         boolean all =
                 chosen.isEmpty()
-                        ? Boolean.TRUE.equals(state.policy().awsEndpoints())
+                        ? function || Boolean.TRUE.equals(state.policy().awsEndpoints())
                         : chosen.contains("all");
         String s3 = GantryTag.S3_ENDPOINT.in(tags, cluster);
         var services =

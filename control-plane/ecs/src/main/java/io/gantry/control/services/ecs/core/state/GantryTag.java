@@ -108,8 +108,8 @@ public record GantryTag(String key, String form, Predicate<String> valid, Set<Pl
     public static final List<String> SDK_SERVICES =
             List.of(
                     ("acm application_auto_scaling auto_scaling backup cloudformation cloudwatch cloudwatch_logs codedeploy"
-                                    + " ec2 ecr ecs efs elastic_load_balancing_v2 elasticache eventbridge iam kms rds resource_groups"
-                                    + " resource_groups_tagging_api route_53 s3 scheduler secrets_manager servicediscovery sns ssm sts")
+                                    + " dynamodb ec2 ecr ecs efs elastic_load_balancing_v2 elasticache eventbridge iam kms lambda rds resource_groups"
+                                    + " resource_groups_tagging_api route_53 s3 scheduler secrets_manager servicediscovery sns sqs ssm sts")
                             .split(" "));
 
     /** The services for which the SDKs of a task call Gantry. */

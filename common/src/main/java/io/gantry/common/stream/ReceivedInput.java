@@ -1,4 +1,4 @@
-package io.gantry.worker.streams;
+package io.gantry.common.stream;
 
 import io.gantry.common.io.BulkInputStream;
 import java.io.IOException;
@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What arrives for a command's standard input, until it is read. Asks the sender to pause while
- * there is much of it.
+ * Holds what arrives on a stream until it is read. Asks the sender to pause while there is much of
+ * it.
  */
-final class TypedInput extends BulkInputStream {
+public final class ReceivedInput extends BulkInputStream {
     private static final int MUCH_BYTES = 256 << 10;
 
     private final Consumer<Boolean> pause;
@@ -27,11 +27,11 @@ final class TypedInput extends BulkInputStream {
      *
      * @param pause told true when the sender should pause and false when it may go on
      */
-    TypedInput(Consumer<Boolean> pause) {
+    public ReceivedInput(Consumer<Boolean> pause) {
         this.pause = pause;
     }
 
-    synchronized void add(byte[] part) {
+    public synchronized void add(byte[] part) {
         if (ended || part.length == 0) {
             return;
         }
@@ -44,12 +44,12 @@ final class TypedInput extends BulkInputStream {
         notifyAll();
     }
 
-    synchronized void end() {
+    public synchronized void end() {
         ended = true;
         notifyAll();
     }
 
-    synchronized boolean paused() {
+    public synchronized boolean paused() {
         return paused;
     }
 

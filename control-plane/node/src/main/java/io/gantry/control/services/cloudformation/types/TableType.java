@@ -1,0 +1,225 @@
+package io.gantry.control.services.cloudformation.types;
+
+import io.gantry.control.aws.ModelCopy;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.services.cloudformation.resource.Properties;
+import io.gantry.control.services.cloudformation.resource.ResourceContext;
+import io.gantry.control.services.cloudformation.resource.ResourceException;
+import io.gantry.control.services.cloudformation.resource.ResourceHandler;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.CreateTableResponse;
+import software.amazon.awssdk.services.dynamodb.model.DeleteTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.DescribeTableResponse;
+import software.amazon.awssdk.services.dynamodb.model.DescribeTimeToLiveRequest;
+import software.amazon.awssdk.services.dynamodb.model.DescribeTimeToLiveResponse;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexUpdate;
+import software.amazon.awssdk.services.dynamodb.model.ProvisionedThroughput;
+import software.amazon.awssdk.services.dynamodb.model.TableDescription;
+import software.amazon.awssdk.services.dynamodb.model.TagResourceRequest;
+import software.amazon.awssdk.services.dynamodb.model.UntagResourceRequest;
+import software.amazon.awssdk.services.dynamodb.model.UpdateTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.UpdateTimeToLiveRequest;
+
+/**
+ * Tables of DynamoDB. An engine takes one change at a time, so they are made while the stack waits.
+ */
+final class TableType {
+    private static final String INDEXES = "GlobalSecondaryIndexes";
+    private static final String TTL = "TimeToLiveSpecification";
+
+    private TableType() {}
+
+    static ResourceHandler handler() {
+        return ResourceHandler.of("AWS::DynamoDB::Table")
+                .name("TableName", 255)
+                .tags("Tags")
+                .model(CreateTableRequest::builder)
+                .properties(TTL, "PointInTimeRecoverySpecification")
+                .unsupported("StreamSpecification", "ResourcePolicy")
+                .withoutEffect("ContributorInsightsSpecification")
+                .normalize(
+                        given ->
+                                given.change(
+                                                "SSESpecification",
+                                                sse -> sse.renamed("SSEEnabled", "Enabled"))
+                                        .change(
+                                                INDEXES,
+                                                index ->
+                                                        index.without(
+                                                                "ContributorInsightsSpecification")))
+                .create(
+                        context -> {
+                            validate(context);
+                            context.setAttribute(
+                                    "Arn",
+                                    context.call(
+                                                    context.request(CreateTableRequest.builder()),
+                                                    CreateTableResponse.class)
+                                            .tableDescription()
+                                            .tableArn());
+                            return context.properties().required("TableName");
+                        })
+                .configure(TableType::configure)
+                .stable(TableType::isStable)
+                .delete(
+                        context ->
+                                context.call(DeleteTableRequest.builder().tableName(context.id())),
+                        "ResourceNotFoundException")
+                .build();
+    }
+
+    private static void validate(ResourceContext context) {
+        if (context.properties()
+                .object("PointInTimeRecoverySpecification")
+                .flag("PointInTimeRecoveryEnabled", false)) {
+            throw new ResourceException(
+                    "Gantry does not support point-in-time recovery. Use an AWS Backup plan.");
+        }
+    }
+
+    private static void configure(ResourceContext context) {
+        if (!context.isUpdate()) {
+            return;
+        }
+        validate(context);
+        Properties changes =
+                context.changes(
+                        Map.of(
+                                "DeletionProtectionEnabled",
+                                false,
+                                "TableClass",
+                                "STANDARD",
+                                "BillingMode",
+                                "PROVISIONED"));
+        var update = changes.into(UpdateTableRequest.builder()).tableName(context.id());
+        // A rollback may repeat what the table has, which engines reject.
+        TableDescription table = describe(context);
+        var wanted = update.build().provisionedThroughput();
+        if (wanted != null
+                && table.provisionedThroughput() != null
+                && wanted.equals(
+                        ModelCopy.into(
+                                        ProvisionedThroughput.builder(),
+                                        table.provisionedThroughput())
+                                .build())) {
+            update.provisionedThroughput((ProvisionedThroughput) null);
+        }
+        context.call(update);
+        String arn = context.attribute("Arn");
+        context.updateTags(
+                "Tags",
+                tags -> tags.into(TagResourceRequest.builder()).resourceArn(arn),
+                keys -> UntagResourceRequest.builder().resourceArn(arn).tagKeys(keys));
+    }
+
+    private static TableDescription describe(ResourceContext context) {
+        return context.call(
+                        DescribeTableRequest.builder().tableName(context.id()),
+                        DescribeTableResponse.class)
+                .table();
+    }
+
+    private static boolean isStable(ResourceContext context) {
+        TableDescription table = describe(context);
+        if (!RequestMembers.texts(table, "TableStatus", INDEXES + ".IndexStatus").stream()
+                .allMatch("ACTIVE"::equals)) {
+            return false;
+        }
+        CreateTableRequest wanted = context.request(CreateTableRequest.builder()).build();
+        List<String> held = RequestMembers.texts(table, INDEXES + ".IndexName");
+        List<String> named = RequestMembers.texts(wanted, INDEXES + ".IndexName");
+        if (!keys(table, named).equals(keys(wanted, held))) {
+            throw new ResourceException(
+                    "Local indexes, and the keys and projection of a global index, cannot be changed.");
+        }
+        var next =
+                Stream.concat(
+                                context.previous().objects(INDEXES).stream()
+                                        .map(each -> each.required("IndexName"))
+                                        .filter(
+                                                name ->
+                                                        held.contains(name)
+                                                                && !named.contains(name))
+                                        .map(
+                                                name ->
+                                                        GlobalSecondaryIndexUpdate.builder()
+                                                                .delete(it -> it.indexName(name))
+                                                                .build()),
+                                wanted.globalSecondaryIndexes().stream()
+                                        .filter(index -> !held.contains(index.indexName()))
+                                        .map(
+                                                index ->
+                                                        GlobalSecondaryIndexUpdate.builder()
+                                                                .create(
+                                                                        it ->
+                                                                                ModelCopy.into(
+                                                                                        it, index))
+                                                                .build()))
+                        .findFirst();
+        if (next.isPresent()) {
+            context.call(
+                    UpdateTableRequest.builder()
+                            .tableName(context.id())
+                            .attributeDefinitions(wanted.attributeDefinitions())
+                            .globalSecondaryIndexUpdates(next.get()));
+            return false;
+        }
+        if (context.changed(TTL)) {
+            setTimeToLive(context);
+        }
+        return true;
+    }
+
+    /** What cannot change of the local indexes, and of these global ones. */
+    private static Set<List<String>> keys(SdkPojo table, List<String> global) {
+        return Stream.concat(
+                        RequestMembers.structures(table, "LocalSecondaryIndexes").stream(),
+                        RequestMembers.structures(table, INDEXES).stream()
+                                .filter(
+                                        index ->
+                                                global.contains(
+                                                        RequestMembers.text(index, "IndexName"))))
+                .map(
+                        index ->
+                                RequestMembers.texts(
+                                        index,
+                                        "IndexName",
+                                        "KeySchema.AttributeName",
+                                        "Projection.ProjectionType"))
+                .collect(Collectors.toSet());
+    }
+
+    private static void setTimeToLive(ResourceContext context) {
+        var held =
+                context.call(
+                                DescribeTimeToLiveRequest.builder().tableName(context.id()),
+                                DescribeTimeToLiveResponse.class)
+                        .timeToLiveDescription();
+        Properties ttl = context.properties().object(TTL);
+        String wanted = ttl.flag("Enabled", false) ? ttl.required("AttributeName") : null;
+        if (!Objects.equals(
+                wanted,
+                held.timeToLiveStatusAsString().startsWith("ENABL")
+                        ? held.attributeName()
+                        : null)) {
+            context.call(
+                    UpdateTimeToLiveRequest.builder()
+                            .tableName(context.id())
+                            .timeToLiveSpecification(
+                                    it ->
+                                            it.enabled(wanted != null)
+                                                    .attributeName(
+                                                            wanted == null
+                                                                    ? held.attributeName()
+                                                                    : wanted)));
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.gantry.control.services.engines.core;
+
+import io.gantry.common.http.CaBundle;
+import java.net.URI;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operator's choices for engines.
+ *
+ * @param queues null if Gantry runs the engine of SQS
+ * @param tables null if there is no engine for DynamoDB
+ */
+public record EngineSettings(
+        Map<Engine.Version, String> images,
+        int queueMemoryMib,
+        @Nullable Endpoint queues,
+        @Nullable Endpoint tables) {
+    public static final EngineSettings DEFAULT = new EngineSettings(Map.of(), 1024, null, null);
+
+    /** An engine that the operator runs. */
+    public record Endpoint(
+            URI url, String accessKey, String secretKey, String region, CaBundle authorities) {
+        @Override
+        public String toString() {
+            return url.toString();
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.gantry.control.services.engines.plan;
+
+import io.gantry.common.check.Check;
+import io.gantry.control.aws.SdkTags;
+import io.gantry.control.kernel.resource.Managed;
+import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.kernel.resource.ResourceCommands;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.services.ebs.core.EbsSnapshot;
+import io.gantry.control.services.ebs.core.EbsState;
+import io.gantry.control.services.ebs.core.EbsVolume;
+import io.gantry.control.services.ebs.core.SnapshotPlan;
+import io.gantry.control.services.ebs.core.Snapshots;
+import io.gantry.control.services.ebs.core.VolumeTypes;
+import io.gantry.control.services.ebs.core.Volumes;
+import io.gantry.control.services.ecs.core.command.ServiceCommand;
+import io.gantry.control.services.ecs.core.state.GantryTag;
+import io.gantry.control.services.engines.core.Member;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.ec2.model.Volume;
+import software.amazon.awssdk.services.ecs.model.Tag;
+
+/** Plans what all engines' services and volumes have in common. */
+public final class MemberPlans {
+    private MemberPlans() {}
+
+    /** Its task has no lease, and is not preempted. */
+    public static List<Tag> tags(Member member) {
+        return SdkTags.of(
+                new TreeMap<>(
+                        Map.of(
+                                GantryTag.VOLUME.key(),
+                                member.volumeId(),
+                                GantryTag.FENCING.key(),
+                                "off",
+                                GantryTag.PRIORITY.key(),
+                                "100")),
+                Tag::builder);
+    }
+
+    /** Deletes the snapshots that have moved its volume, which no user can see. */
+    public static List<Command> tidy(Member member) {
+        EbsVolume volume = member.volume();
+        return volume != null
+                        && volume.attached()
+                        && volume.data().status() == EbsVolume.Status.READY
+                ? drainSnapshotDeletions(member)
+                : List.of();
+    }
+
+    private static List<Command> drainSnapshotDeletions(Member member) {
+        return EbsState.snapshotsOf(member.state(), member.volumeId())
+                .filter(row -> row.tags().containsKey(SnapshotPlan.FINAL_TAG))
+                .<Command>map(row -> new Snapshots.Delete(row.id()))
+                .toList();
+    }
+
+    /** The volume stays until its task has stopped and its snapshots have ended. */
+    public static List<Command> retire(Member member) {
+        EbsVolume volume = member.volume();
+        if (member.service() != null) {
+            return List.of(new ServiceCommand.DeleteService(member.key(), true));
+        }
+        if (volume == null
+                || volume.attached()
+                || EbsState.snapshotsOf(member.state(), member.volumeId())
+                        .anyMatch(row -> row.model().pending())) {
+            return List.of();
+        }
+        var deletions = new ArrayList<Command>(List.of(new Volumes.Delete(member.volumeId())));
+        deletions.addAll(drainSnapshotDeletions(member));
+        return List.of(Command.Atomic.of(deletions));
+    }
+
+    public static Command createVolume(
+            Member member, int sizeGib, boolean encrypted, @Nullable EbsSnapshot from) {
+        Volume spec =
+                Volume.builder()
+                        .size(sizeGib)
+                        .encrypted(encrypted)
+                        .volumeType("gp3")
+                        .availabilityZone(
+                                Check.present(member.state().realm(), "realm").region() + 'a')
+                        .build();
+        return new ResourceCommands.PutResource(
+                Resource.of(member.volumeId(), EbsVolume.of(VolumeTypes.complete(spec, from), from))
+                        .withTags(Managed.TAGS));
+    }
+}

@@ -1,0 +1,239 @@
+package io.gantry.control.services.sqs.api;
+
+import static io.gantry.control.services.sqs.api.QueueApi.QUEUE;
+
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ErrorType;
+import io.gantry.control.aws.ModelCopy;
+import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
+import io.gantry.control.aws.api.Operation;
+import io.gantry.control.aws.api.ServiceApi;
+import io.gantry.control.services.sqs.core.Messages;
+import io.gantry.control.services.sqs.core.QueueRow;
+import io.gantry.control.services.sqs.engine.EngineQueue;
+import io.gantry.control.services.sqs.engine.QueueEngine;
+import java.util.ArrayList;
+import java.util.List;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
+import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequest;
+import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequestEntry;
+import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchResponse;
+import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityRequest;
+import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityResponse;
+import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequest;
+import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
+import software.amazon.awssdk.services.sqs.model.DeleteMessageRequest;
+import software.amazon.awssdk.services.sqs.model.DeleteMessageResponse;
+import software.amazon.awssdk.services.sqs.model.Message;
+import software.amazon.awssdk.services.sqs.model.ReceiveMessageRequest;
+import software.amazon.awssdk.services.sqs.model.ReceiveMessageResponse;
+import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequest;
+import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
+import software.amazon.awssdk.services.sqs.model.SendMessageBatchResponse;
+import software.amazon.awssdk.services.sqs.model.SendMessageRequest;
+import software.amazon.awssdk.services.sqs.model.SendMessageResponse;
+
+/** Serves messages. A single message goes to the engine as a batch of one. */
+public record MessageApi(QueueEngine engine) {
+    public void declare(ServiceApi service) {
+        data(service.read(SendMessageRequest.class, this::send))
+                .sensitive("MessageBody", "MessageAttributes");
+        data(service.read(
+                        SendMessageBatchRequest.class,
+                        (context, request) -> send(context, request, request.entries())))
+                .sensitive("Entries");
+        data(
+                service.read(
+                        DeleteMessageRequest.class,
+                        (context, request) -> {
+                            requireSuccess(
+                                    open(context, request)
+                                            .delete(
+                                                    List.of(
+                                                            DeleteMessageBatchRequestEntry.builder()
+                                                                    .id("0")
+                                                                    .receiptHandle(
+                                                                            request.receiptHandle())
+                                                                    .build()))
+                                            .failed());
+                            return DeleteMessageResponse.builder().build();
+                        }));
+        data(
+                service.read(
+                        DeleteMessageBatchRequest.class,
+                        (context, request) -> open(context, request).delete(request.entries())));
+        data(
+                service.read(
+                        ChangeMessageVisibilityRequest.class,
+                        (context, request) -> {
+                            requireSuccess(
+                                    changeVisibility(
+                                                    context,
+                                                    request,
+                                                    List.of(
+                                                            ModelCopy.into(
+                                                                            ChangeMessageVisibilityBatchRequestEntry
+                                                                                    .builder(),
+                                                                            request)
+                                                                    .id("0")
+                                                                    .build()))
+                                            .failed());
+                            return ChangeMessageVisibilityResponse.builder().build();
+                        }));
+        data(
+                service.read(
+                        ChangeMessageVisibilityBatchRequest.class,
+                        (context, request) ->
+                                changeVisibility(context, request, request.entries())));
+        service.read(ReceiveMessageRequest.class, this::receive)
+                .on(QUEUE)
+                .withoutEffect("ReceiveRequestAttemptId");
+    }
+
+    private static <Q extends SdkPojo> Operation<Q> data(Operation<Q> operation) {
+        if (operation.name().endsWith("Batch")) {
+            operation
+                    .action(operation.action().replace("Batch", ""))
+                    .validates(MessageRules::validateBatch);
+        }
+        return operation.on(QUEUE).level(Operation.Level.DATA_WRITE);
+    }
+
+    private EngineQueue open(RequestContext context, SdkPojo request) {
+        return engine.open(context.region(), QUEUE.get(context, request), true);
+    }
+
+    private static void requireSuccess(List<BatchResultErrorEntry> failed) {
+        if (!failed.isEmpty()) {
+            var error = failed.getFirst();
+            throw AwsErrors.of(
+                    Boolean.TRUE.equals(error.senderFault()) ? 400 : 503,
+                    error.code(),
+                    String.valueOf(error.message()));
+        }
+    }
+
+    private SdkPojo send(RequestContext context, SendMessageRequest request) {
+        var sent =
+                send(
+                        context,
+                        request,
+                        List.of(
+                                ModelCopy.into(SendMessageBatchRequestEntry.builder(), request)
+                                        .id("0")
+                                        .build()));
+        requireSuccess(sent.failed());
+        return ModelCopy.into(SendMessageResponse.builder(), sent.successful().getFirst()).build();
+    }
+
+    private SendMessageBatchResponse send(
+            RequestContext context, SdkPojo request, List<SendMessageBatchRequestEntry> entries) {
+        EngineQueue queue = open(context, request);
+        new ErrorType("BatchRequestTooLong")
+                .unless(
+                        entries.size() == 1
+                                || entries.stream().mapToInt(Messages::size).sum()
+                                        <= MessageRules.MAX_BYTES,
+                        "Batch requests cannot be longer than 1048576 bytes.");
+        new ErrorType(503, "OverLimit")
+                .unless(
+                        !queue.row().model().full(),
+                        "The engine's memory is nearly full. Consume or purge messages, or raise the setting sqs-memory.");
+        var failed = new ArrayList<BatchResultErrorEntry>();
+        var valid = new ArrayList<SendMessageBatchRequestEntry>();
+        for (var entry : entries) {
+            try {
+                MessageRules.validate(queue.row().model(), entry);
+                valid.add(
+                        Messages.toEngine(
+                                queue.row().model(),
+                                entry,
+                                context.region().account(),
+                                context.node().clock().nowMillis()));
+            } catch (AwsServiceException invalid) {
+                failed.add(
+                        BatchResultErrorEntry.builder()
+                                .id(entry.id())
+                                .senderFault(true)
+                                .code(invalid.awsErrorDetails().errorCode())
+                                .message(invalid.awsErrorDetails().errorMessage())
+                                .build());
+            }
+        }
+        var sent = valid.isEmpty() ? SendMessageBatchResponse.builder().build() : queue.send(valid);
+        failed.addAll(sent.failed());
+        queue.count("NumberOfMessagesSent", sent.successful().size());
+        return SendMessageBatchResponse.builder()
+                .successful(
+                        sent.successful().stream()
+                                .map(each -> each.copy(it -> it.md5OfMessageSystemAttributes(null)))
+                                .toList())
+                .failed(failed)
+                .build();
+    }
+
+    private ChangeMessageVisibilityBatchResponse changeVisibility(
+            RequestContext context,
+            SdkPojo request,
+            List<ChangeMessageVisibilityBatchRequestEntry> entries) {
+        return open(context, request)
+                .changeVisibility(
+                        entries.stream()
+                                .map(
+                                        each ->
+                                                each.copy(
+                                                        it ->
+                                                                it.visibilityTimeout(
+                                                                        MessageRules.range(
+                                                                                "VisibilityTimeout",
+                                                                                each
+                                                                                        .visibilityTimeout(),
+                                                                                0,
+                                                                                0,
+                                                                                MessageRules
+                                                                                        .MAX_VISIBILITY_SECONDS))))
+                                .toList());
+    }
+
+    private SdkPojo receive(RequestContext context, ReceiveMessageRequest request) {
+        EngineQueue queue = open(context, request);
+        QueueRow row = queue.row().model();
+        List<Message> messages =
+                queue.receive(
+                        MessageRules.range(
+                                "MaxNumberOfMessages",
+                                request.maxNumberOfMessages(),
+                                1,
+                                1,
+                                MessageRules.MAX_BATCH),
+                        MessageRules.range(
+                                "VisibilityTimeout",
+                                request.visibilityTimeout(),
+                                row.number("VisibilityTimeout"),
+                                0,
+                                MessageRules.MAX_VISIBILITY_SECONDS),
+                        MessageRules.range(
+                                "WaitTimeSeconds",
+                                request.waitTimeSeconds(),
+                                row.number("ReceiveMessageWaitTimeSeconds"),
+                                0,
+                                20));
+        queue.count(
+                messages.isEmpty() ? "NumberOfEmptyReceives" : "NumberOfMessagesReceived",
+                Math.max(1, messages.size()));
+        List<String> system =
+                RequestMembers.texts(request, "AttributeNames", "MessageSystemAttributeNames");
+        List<String> own = RequestMembers.texts(request, "MessageAttributeNames");
+        return ReceiveMessageResponse.builder()
+                .messages(
+                        messages.isEmpty()
+                                ? null
+                                : messages.stream()
+                                        .map(each -> Messages.select(each, system, own))
+                                        .toList())
+                .build();
+    }
+}

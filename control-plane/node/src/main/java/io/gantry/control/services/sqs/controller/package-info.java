@@ -1,0 +1,5 @@
+/** Keeps the engine running, and measures its queues. */
+@NullMarked
+package io.gantry.control.services.sqs.controller;
+
+import org.jspecify.annotations.NullMarked;

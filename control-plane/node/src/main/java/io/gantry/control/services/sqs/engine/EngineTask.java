@@ -1,0 +1,184 @@
+package io.gantry.control.services.sqs.engine;
+
+import io.gantry.common.check.Check;
+import io.gantry.common.model.ManagedTasks;
+import io.gantry.control.aws.NodeContext;
+import io.gantry.control.aws.RegionLoop;
+import io.gantry.control.kernel.leader.Controller;
+import io.gantry.control.kernel.state.AccountRegion;
+import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.State;
+import io.gantry.control.services.ecs.api.service.ManagedServices;
+import io.gantry.control.services.ecs.core.command.ServiceCommand;
+import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionKey;
+import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
+import io.gantry.control.services.engines.core.Engine;
+import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.core.Member;
+import io.gantry.control.services.engines.core.ServerSpec;
+import io.gantry.control.services.engines.plan.MemberPlans;
+import io.gantry.control.services.sqs.core.SqsState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import software.amazon.awssdk.services.ecs.model.CreateServiceRequest;
+import software.amazon.awssdk.services.ecs.model.MountPoint;
+import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
+import software.amazon.awssdk.services.ecs.model.ServiceVolumeConfiguration;
+import software.amazon.awssdk.services.ecs.model.Volume;
+
+/**
+ * Runs ElasticMQ for an account and region while that has queues. Its container has no network, so
+ * only its worker reaches it.
+ */
+public final class EngineTask {
+    private static final String FAMILY = "sqs";
+    private static final String VOLUME = "data";
+    private static final String DIGEST_LABEL = "gantry.queues";
+    private static final int VOLUME_GIB = 20;
+
+    /**
+     * Without WRITE_DELAY, a kill loses messages. After an error, a restarted storage actor would
+     * acknowledge messages without storing them, so it stops.
+     */
+    private static final String OPTIONS =
+            """
+    -Dmessages-storage.enabled=true -Dmessages-storage.uri=jdbc:h2:/data/messages;WRITE_DELAY=0 \
+    -Dpekko.actor.guardian-supervisor-strategy=org.apache.pekko.actor.StoppingSupervisorStrategy \
+    -Dpekko.http.server.max-connections=16384 -Dpekko.http.server.idle-timeout=infinite -Dpekko.http.server.request-timeout=25s \
+    -Dfile.encoding=UTF-8 -XX:MaxRAMPercentage=65 -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError""";
+
+    private EngineTask() {}
+
+    public static Member member(State state) {
+        AccountRegion region = Check.present(state.realm(), "realm").home();
+        return new Member(state, FAMILY + '-' + region.account() + '-' + region.region(), 1);
+    }
+
+    public static Controller controller(NodeContext node, EngineSettings settings) {
+        return new RegionLoop(
+                node,
+                new RegionLoop.Job(
+                        node.loops().leader(),
+                        Duration.ofMillis(500),
+                        state -> settings.queues() == null && SqsState.isUsed(state),
+                        false,
+                        () ->
+                                scope ->
+                                        CompletableFuture.allOf(
+                                                plan(
+                                                                scope.state(),
+                                                                settings,
+                                                                node.ids()::deployment)
+                                                        .stream()
+                                                        .map(scope.commands()::submit)
+                                                        .toArray(CompletableFuture<?>[]::new))));
+    }
+
+    private static List<Command> plan(
+            State state, EngineSettings settings, LongSupplier deployment) {
+        Member member = member(state);
+        ClusterState ecs = ClusterState.of(state);
+        List<TaskDefinitionRow> definitions =
+                ecs.revisionsOf(ManagedTasks.PREFIX + FAMILY).stream()
+                        .filter(TaskDefinitionRow::active)
+                        .toList();
+        if (!SqsState.hasQueues(state)) {
+            return member.service() != null || member.volume() != null
+                    ? MemberPlans.retire(member)
+                    : Stream.concat(
+                                    definitions.stream()
+                                            .map(row -> ManagedServices.delete(row.key())),
+                                    SqsState.RETIRED
+                                            .list(state, "")
+                                            .map(row -> SqsState.RETIRED.deletion(row.id())))
+                            .toList();
+        }
+        if (ecs.clusters().get(ManagedTasks.CLUSTER) == null) {
+            return List.of(ManagedServices.createCluster());
+        }
+        RegisterTaskDefinitionRequest wanted = definition(settings);
+        if (definitions.isEmpty()
+                || !definitions
+                        .getLast()
+                        .definition()
+                        .containerDefinitions()
+                        .getFirst()
+                        .dockerLabels()
+                        .equals(wanted.containerDefinitions().getFirst().dockerLabels())) {
+            return List.of(ManagedServices.register(wanted));
+        }
+        TaskDefinitionKey key = definitions.getLast().key();
+        Service service = member.service();
+        if (service != null && service.primary().taskDefinition().equals(key)) {
+            return MemberPlans.tidy(member);
+        }
+        var spec =
+                ManagedServices.spec(
+                        ecs,
+                        CreateServiceRequest.builder()
+                                .placementConstraints(ManagedServices.servingCalls())
+                                .volumeConfigurations(
+                                        ServiceVolumeConfiguration.builder()
+                                                .name(VOLUME)
+                                                .managedEBSVolume(
+                                                        volume ->
+                                                                volume.roleArn(
+                                                                                "AWSServiceRoleForSQS")
+                                                                        .encrypted(true))
+                                                .build())
+                                .build(),
+                        key);
+        if (service != null) {
+            return List.of(
+                    new ServiceCommand.UpdateService(
+                            member.key(), service.version(), spec, 1, key, deployment.getAsLong()));
+        }
+        return List.of(
+                member.volume() == null
+                        ? MemberPlans.createVolume(member, VOLUME_GIB, true, null)
+                        : new ServiceCommand.CreateService(
+                                member.key(),
+                                spec,
+                                1,
+                                MemberPlans.tags(member),
+                                key,
+                                deployment.getAsLong(),
+                                null,
+                                ""));
+    }
+
+    private static RegisterTaskDefinitionRequest definition(EngineSettings settings) {
+        var version = Engine.Version.parse("elasticmq");
+        String image = settings.images().get(version);
+        return RegisterTaskDefinitionRequest.builder()
+                .family(FAMILY)
+                .networkMode("none")
+                .memory(Integer.toString(settings.queueMemoryMib()))
+                .volumes(Volume.builder().name(VOLUME).configuredAtLaunch(true).build())
+                .containerDefinitions(
+                        version.container(image, Map.of("JAVA_TOOL_OPTIONS", OPTIONS))
+                                .user("999:999")
+                                .cpu(256)
+                                .dockerLabels(
+                                        Map.of(
+                                                DIGEST_LABEL,
+                                                ServerSpec.digest(
+                                                        version,
+                                                        String.valueOf(image),
+                                                        settings.queueMemoryMib(),
+                                                        OPTIONS)))
+                                .mountPoints(
+                                        MountPoint.builder()
+                                                .sourceVolume(VOLUME)
+                                                .containerPath("/data")
+                                                .build())
+                                .build())
+                .build();
+    }
+}

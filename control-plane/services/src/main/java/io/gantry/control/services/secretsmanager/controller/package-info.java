@@ -1,0 +1,5 @@
+/** Rotates secrets. */
+@NullMarked
+package io.gantry.control.services.secretsmanager.controller;
+
+import org.jspecify.annotations.NullMarked;
