@@ -81,6 +81,14 @@ public final class Failover {
     }
 
     /**
+     * Promotes a standby that may lack commits, which a user can ask for once the primary is gone
+     * for good.
+     */
+    public static Roles rescue(Roles roles, Observation seen) {
+        return seen.standby().is("following") ? roles.promoted() : roles;
+    }
+
+    /**
      * The server once each member has answered or is gone for good; until then it stays unverified.
      */
     public static Server verify(

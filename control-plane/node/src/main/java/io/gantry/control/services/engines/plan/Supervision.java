@@ -83,7 +83,12 @@ public final class Supervision {
         Roles roles = server.roles();
         if (roles.replication() == Replication.UNVERIFIED) {
             return Failover.verify(
-                    server, seen, view.primary().isLost(0), view.standby().isLost(0));
+                    server,
+                    seen,
+                    view.primary().isLost(0),
+                    view.standby().isLost(0)
+                            || (view.standby().worker() == null
+                                    && seen.primary().text("accepted").equals(server.stamp())));
         }
         Server adopted = Failover.adopt(server, seen);
         if (adopted != null) {
@@ -100,15 +105,18 @@ public final class Supervision {
                     server.status());
         }
         Worker standbyHost = view.standby().worker();
+        boolean forced = spec.intent().failovers() > server.failovers();
         Roles next =
-                Failover.next(
-                        server,
-                        seen,
-                        spec.recovery() == ServerSpec.Recovery.STANDBY,
-                        spec.intent().failovers() > server.failovers(),
-                        view.standby().isLost(nowMillis - STANDBY_REPLACEMENT_MILLIS)
-                                || (standbyHost != null
-                                        && standbyHost.equals(view.primary().worker())));
+                forced && view.primary().isLost(0)
+                        ? Failover.rescue(roles, seen)
+                        : Failover.next(
+                                server,
+                                seen,
+                                spec.recovery() == ServerSpec.Recovery.STANDBY,
+                                forced,
+                                view.standby().isLost(nowMillis - STANDBY_REPLACEMENT_MILLIS)
+                                        || (standbyHost != null
+                                                && standbyHost.equals(view.primary().worker())));
         return new Server(
                 next,
                 server.revision(),

@@ -5,7 +5,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.services.sqs.model.Message;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -50,14 +49,14 @@ final class QueueRecords {
         if (filters.isEmpty()) {
             return true;
         }
-        JsonNode body = parse(record.path("body").asString());
+        JsonNode body = BoundedJson.parse(record.path("body").asString());
         JsonNode seen = body.isObject() ? record.deepCopy().set("body", body) : record;
         return filters.stream().anyMatch(filter -> filter.test(seen));
     }
 
     /** Those that a response does not list as failed. A malformed response fails all. */
     static List<ObjectNode> succeeded(List<ObjectNode> records, String response) {
-        JsonNode json = parse(response.isBlank() ? "null" : response);
+        JsonNode json = BoundedJson.parse(response.isBlank() ? "null" : response);
         JsonNode failures = json.path("batchItemFailures");
         Set<String> failed =
                 failures.valueStream()
@@ -73,13 +72,5 @@ final class QueueRecords {
         return records.stream()
                 .filter(each -> valid && !failed.contains(each.path("messageId").asString()))
                 .toList();
-    }
-
-    private static JsonNode parse(String text) {
-        try {
-            return JsonMapper.shared().readTree(text);
-        } catch (JacksonException notJson) {
-            return JsonMapper.shared().missingNode();
-        }
     }
 }

@@ -344,10 +344,13 @@ record DatabaseApi(
                     kind.invalidState()
                             .unless(
                                     DatabaseServers.of(context.state(), row)
-                                                    .server()
-                                                    .roles()
-                                                    .replication()
-                                            == Roles.Replication.IN_SYNC,
+                                                            .server()
+                                                            .roles()
+                                                            .replication()
+                                                    == Roles.Replication.IN_SYNC
+                                            || DatabaseServers.of(context.state(), row)
+                                                    .primary()
+                                                    .isLost(0),
                                     "The standby is not in sync.");
                     return row.model().intent().failedOver();
                 });

@@ -90,13 +90,13 @@ follow_primary() {
         sleep 1
     done
     if [ -d $PGDATA ] && [ ! -f /data/incomplete ]; then rewind=true; fi
-    store /data/incomplete </dev/null || exit
+    store /data/incomplete </dev/null || exit 3
     # pg_rewind overlooks the WAL that an interrupted crash recovery has not replayed.
     if ! { $rewind && postgres --single template1 </dev/null >/dev/null &&
         pg_rewind -D $PGDATA --source-server "$source" --no-sync; }; then
-        rm -rf $PGDATA && pg_basebackup -D $PGDATA -d "$source" --checkpoint=fast --no-sync || exit
+        rm -rf $PGDATA && pg_basebackup -D $PGDATA -d "$source" --checkpoint=fast --no-sync || exit 3
     fi
-    touch $PGDATA/standby.signal && sync -f /data && rm /data/incomplete && sync /data || exit
+    touch $PGDATA/standby.signal && sync -f /data && rm /data/incomplete && sync /data || exit 3
 }
 
 launch() {

@@ -39,7 +39,7 @@ load_newest() {
 require_data() {
     if [ -d /data/db ]; then return; fi
     if [ "$initialize" != true ]; then fail 'The volume has no data. Restore a snapshot.'; fi
-    rm -rf /data/new && mkdir /data/new && "$@" && sync -f /data && mv /data/new /data/db && sync /data || exit
+    rm -rf /data/new && mkdir /data/new && "$@" && sync -f /data && mv /data/new /data/db && sync /data || exit 3
 }
 
 # The engine keeps the last parameters that it accepted.

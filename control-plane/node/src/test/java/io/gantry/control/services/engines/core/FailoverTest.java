@@ -196,4 +196,11 @@ final class FailoverTest {
                     .isEqualTo(server(Replication.UNVERIFIED));
         }
     }
+
+    @Test
+    void onlyAStandbyWithDataReplacesAPrimaryThatIsGone() {
+        Roles roles = server(Replication.ASYNCHRONOUS).roles();
+        assertThat(Failover.rescue(roles, seen(99, "", STANDBY)).primary()).isEqualTo(2);
+        assertThat(Failover.rescue(roles, seen(99, "", ""))).isEqualTo(roles);
+    }
 }
