@@ -93,7 +93,7 @@ prepare_bench() {
             require_engine
             start_dockerd
             ;;
-        autoscale | snapshot)
+        autoscale | database | function | queue | snapshot)
             require_engine
             start_dockerd
             ;;

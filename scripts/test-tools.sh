@@ -225,3 +225,8 @@ install_old_release() {
         fi
     done
 }
+
+# Lambda's client for Node.js is compiled for its image.
+install_compilers() {
+    require_commands cmake:cmake g++:g++ make:make xz:xz-utils
+}

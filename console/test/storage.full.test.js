@@ -15,6 +15,7 @@ test("the storage pages list what the APIs created", async (t) => {
         [["Repositories", "console/app"], "No image has been pushed."],
         [["Buckets", "console-files"], "Upload objects with aws s3 cp."],
         [["Databases"], "Create one with aws rds create-db-instance."],
+        [["Queues and functions"], "Create one with aws lambda create-function."],
         [["Volumes"], volume.VolumeId],
         [["File systems"], system.FileSystemId],
         [["Backups"], "Schedule backups with aws backup create-backup-plan."],

@@ -5,20 +5,23 @@ import type { CloudFormation } from "@aws-sdk/client-cloudformation";
 import type { CloudWatch } from "@aws-sdk/client-cloudwatch";
 import type { CloudWatchLogs } from "@aws-sdk/client-cloudwatch-logs";
 import type { CodeDeploy } from "@aws-sdk/client-codedeploy";
+import type { DynamoDB } from "@aws-sdk/client-dynamodb";
 import type { EC2 } from "@aws-sdk/client-ec2";
 import type { ECR } from "@aws-sdk/client-ecr";
 import type { ECS } from "@aws-sdk/client-ecs";
 import type { EFS } from "@aws-sdk/client-efs";
-import type { ElastiCache } from "@aws-sdk/client-elasticache";
 import type { ElasticLoadBalancingV2 } from "@aws-sdk/client-elastic-load-balancing-v2";
+import type { ElastiCache } from "@aws-sdk/client-elasticache";
 import type { EventBridge } from "@aws-sdk/client-eventbridge";
 import type { IAM } from "@aws-sdk/client-iam";
 import type { KMS } from "@aws-sdk/client-kms";
+import type { Lambda } from "@aws-sdk/client-lambda";
 import type { RDS } from "@aws-sdk/client-rds";
 import type { S3 } from "@aws-sdk/client-s3";
 import type { Scheduler } from "@aws-sdk/client-scheduler";
 import type { SecretsManager } from "@aws-sdk/client-secrets-manager";
 import type { ServiceDiscovery } from "@aws-sdk/client-servicediscovery";
+import type { SQS } from "@aws-sdk/client-sqs";
 import type { SSM } from "@aws-sdk/client-ssm";
 
 /** The services by signing name. */
@@ -38,7 +41,10 @@ interface Clients {
     kms: KMS;
     logs: CloudWatchLogs;
     monitoring: CloudWatch;
+    dynamodb: DynamoDB;
+    lambda: Lambda;
     rds: RDS;
+    sqs: SQS;
     s3: S3;
     scheduler: Scheduler;
     secretsmanager: SecretsManager;

@@ -1,4 +1,4 @@
-import { listAll } from "../../api/calls";
+import { allPages, call, listAll } from "../../api/calls";
 import { Listing } from "../../components/Listing";
 import { Page } from "../../components/Page";
 import { Status, Time } from "../../components/Status";
@@ -59,6 +59,20 @@ export default function Databases() {
                     Size: (cache) => cache.CacheNodeType,
                     Endpoint: (cache) => address(cache.CacheNodes?.[0]?.Endpoint),
                 }}
+            />
+            <Listing
+                title="DynamoDB tables"
+                label="tables"
+                source={["dynamodb", "tables"]}
+                id={(name) => name}
+                empty="Create one with aws dynamodb create-table."
+                load={() =>
+                    allPages(async (ExclusiveStartTableName) => {
+                        const page = await call("dynamodb", "listTables", { ExclusiveStartTableName });
+                        return [page.TableNames, page.LastEvaluatedTableName];
+                    })
+                }
+                columns={{ Table: (name) => name }}
             />
         </Page>
     );

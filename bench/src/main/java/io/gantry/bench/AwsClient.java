@@ -33,10 +33,29 @@ record AwsClient(Api api) {
         return json("application-autoscaling", "AnyScaleFrontendService." + operation, input);
     }
 
+    JsonObject sqs(String operation, JsonObject input) throws IOException, InterruptedException {
+        return new JsonObject(
+                post(
+                        "sqs",
+                        "",
+                        Map.of(
+                                "Content-Type",
+                                "application/x-amz-json-1.0",
+                                "X-Amz-Target",
+                                "AmazonSQS." + operation),
+                        input.toBuffer().getBytes()));
+    }
+
+    /** Takes the path below that of all functions. */
+    String lambda(String path, JsonObject input) throws IOException, InterruptedException {
+        return post(
+                "lambda", "/2015-03-31/functions" + path, Map.of(), input.toBuffer().getBytes());
+    }
+
     private JsonObject json(String service, String target, JsonObject input)
             throws IOException, InterruptedException {
         var headers = Map.of("Content-Type", "application/x-amz-json-1.1", "X-Amz-Target", target);
-        return new JsonObject(post(service, headers, input.toBuffer().getBytes()));
+        return new JsonObject(post(service, "", headers, input.toBuffer().getBytes()));
     }
 
     /**
@@ -64,7 +83,7 @@ record AwsClient(Api api) {
     List<String> query(String service, String form, String element)
             throws IOException, InterruptedException {
         var headers = Map.of("Content-Type", "application/x-www-form-urlencoded");
-        String response = post(service, headers, form.getBytes(StandardCharsets.UTF_8));
+        String response = post(service, "", headers, form.getBytes(StandardCharsets.UTF_8));
         return Pattern.compile("<" + element + ">([^<]*)<")
                 .matcher(response)
                 .results()
@@ -72,9 +91,9 @@ record AwsClient(Api api) {
                 .toList();
     }
 
-    private String post(String service, Map<String, String> headers, byte[] body)
+    private String post(String service, String path, Map<String, String> headers, byte[] body)
             throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + api.port());
+        URI uri = URI.create("http://127.0.0.1:" + api.port() + path);
         var signed = new HashMap<>(headers);
         signed.putAll(
                 SigV4Signer.sign(

@@ -24,6 +24,8 @@ import picocli.CommandLine.Command;
             RegistryBench.class,
             SnapshotBench.class,
             DatabaseBench.class,
+            QueueBench.class,
+            FunctionBench.class,
             StackBench.class,
             AutoscaleBench.class
         })

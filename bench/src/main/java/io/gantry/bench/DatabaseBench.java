@@ -1,7 +1,8 @@
 package io.gantry.bench;
 
+import static io.gantry.bench.Containers.docker;
+
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -120,10 +120,8 @@ final class DatabaseBench implements Callable<Integer> {
             docker(scratch, "cp", instance + ":/tmp/gantry/" + file, settings.toString());
         }
         String plain =
-                docker(
+                Containers.run(
                         scratch,
-                        "run",
-                        "-d",
                         "--network=none",
                         "--memory=1g",
                         "--shm-size=512m",
@@ -136,14 +134,7 @@ final class DatabaseBench implements Callable<Integer> {
                         "-ec",
                         PLAIN_SERVER,
                         PASSWORD);
-        scratch.atTheEnd(
-                () -> {
-                    try {
-                        docker(scratch, "rm", "-fv", plain);
-                    } catch (IOException left) {
-                        throw new UncheckedIOException(left);
-                    }
-                });
+
         docker(
                 scratch,
                 "exec",
@@ -177,10 +168,5 @@ final class DatabaseBench implements Callable<Integer> {
                 "sh",
                 "-c",
                 "pgbench -h 127.0.0.1 -U bench " + arguments + " postgres 2>&1");
-    }
-
-    private static String docker(Scratch scratch, String... arguments) throws IOException {
-        return scratch.output(Stream.concat(Stream.of("docker"), Stream.of(arguments)).toList())
-                .strip();
     }
 }

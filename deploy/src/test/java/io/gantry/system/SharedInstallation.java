@@ -39,6 +39,10 @@ final class SharedInstallation {
     final GantryScript gantry;
     private final int port = TestPorts.reserve(PORTS);
     private final int prometheusPort = TestPorts.reserve();
+
+    /** Where the nodes expect the engine of DynamoDB; a test that needs one starts it. */
+    final int tablesPort = TestPorts.reserve();
+
     private final Properties credentials = new Properties();
     private final Map<String, String> settings = new HashMap<>();
 
@@ -47,6 +51,7 @@ final class SharedInstallation {
                 Files.createTempDirectory(
                         Files.createDirectories(Path.of("target").toAbsolutePath()), "shared");
         settings.put("GANTRY_PROMETHEUS_URL", "http://" + prometheusAddress());
+        settings.put("GANTRY_DYNAMODB_ENGINE", "http://127.0.0.1:" + tablesPort);
         updateIamSetting();
         gantry = GantryScript.packed(directory, directory.resolve("home"), settings);
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));

@@ -43,6 +43,9 @@ public final class FunctionCalls {
     public static final int MAX_UNZIPPED_BYTES = 250 << 20;
     public static final int MAX_FILES = 60_000;
 
+    /** How long the connection of an invocation may be silent. */
+    public static final int MAX_SILENT_SECONDS = 1_500;
+
     /** How long pulling an image and creating a container may take. */
     public static final Duration MAX_START_TIME = Duration.ofMinutes(5);
 

@@ -29,6 +29,7 @@ public final class Api {
     private final @Nullable String version;
     private final String xmlNamespace;
     private final boolean ec2;
+    private String lacking = "";
     private final Map<String, Operation<?>> operations = new HashMap<>();
     private final Set<Class<?>> unvalidated = new HashSet<>();
     private Function<List<String>, ? extends RuntimeException> violations = Api::invalid;
@@ -125,6 +126,16 @@ public final class Api {
     public Api violations(Function<List<String>, ? extends RuntimeException> exception) {
         this.violations = exception;
         return this;
+    }
+
+    /** Adds a sentence to the error for an operation that is not served. */
+    public Api lacks(String sentence) {
+        lacking = ' ' + sentence;
+        return this;
+    }
+
+    String lacking() {
+        return lacking;
     }
 
     /** Leaves checking these requests to their handlers; see {@link Violations#of}. */

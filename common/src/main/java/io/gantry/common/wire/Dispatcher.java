@@ -440,7 +440,8 @@ public final class Dispatcher {
                 call.api() != null && call.api().isModelled(name)
                         ? "The operation " + name + " is not supported by this version of Gantry."
                         : "Could not find operation " + name;
-        return new WireException(Kind.UNKNOWN_OPERATION, text);
+        return new WireException(
+                Kind.UNKNOWN_OPERATION, text + (call.api() == null ? "" : call.api().lacking()));
     }
 
     private static void checkSize(int length, int max) {

@@ -40,9 +40,4 @@ public enum RequestKind {
     public int maxBodyBytes() {
         return maxBodyBytes;
     }
-
-    /** Whether it waits for an engine or a function. */
-    public boolean isData() {
-        return this != CONTROL && this != FUNCTION;
-    }
 }

@@ -77,36 +77,43 @@ final class CodeCache {
 
     private static void unpack(Path file, Path root) throws IOException {
         try (var zip = ZipFile.builder().setPath(file).setIgnoreLocalFileHeader(true).get()) {
+            int directories = 0;
             long room = FunctionCalls.MAX_UNZIPPED_BYTES;
             for (ZipArchiveEntry entry : Collections.list(zip.getEntries())) {
                 Path target = root.resolve(entry.getName().replaceFirst("^/+", "")).normalize();
                 if (!target.startsWith(root) || (target.equals(root) && !entry.isDirectory())) {
                     throw new IOException("an entry is outside the archive");
                 }
-                createDirectories(
-                        root,
-                        entry.isDirectory() ? target : Objects.requireNonNull(target.getParent()));
+                directories +=
+                        createDirectories(
+                                root,
+                                entry.isDirectory()
+                                        ? target
+                                        : Objects.requireNonNull(target.getParent()));
                 if (!entry.isDirectory()) {
                     try (InputStream in = zip.getInputStream(entry)) {
                         room -= extract(entry, in, target, room);
                     }
                 }
-                if (room < 0) {
-                    throw new IOException("it is larger than 250 MiB");
+                if (room < 0 || directories > FunctionCalls.MAX_FILES) {
+                    throw new IOException("it is larger than 250 MiB, or has too many directories");
                 }
             }
         }
     }
 
-    /** Follows no link of an earlier entry. */
-    private static void createDirectories(Path root, Path target) throws IOException {
+    /** Follows no link of an earlier entry. Returns how many are new. */
+    private static int createDirectories(Path root, Path target) throws IOException {
         Path path = root;
+        int created = 0;
         for (Path name : root.relativize(target)) {
             path = path.resolve(name);
             if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
                 Files.setPosixFilePermissions(Files.createDirectory(path), READABLE);
+                created++;
             }
         }
+        return created;
     }
 
     private static long extract(ZipArchiveEntry entry, InputStream in, Path target, long room)

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Environment {
     private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(90);
+    private static final Duration MAX_CLAIM_TIME = Duration.ofSeconds(15);
     private static final Duration MAX_INIT_TIME = Duration.ofSeconds(10);
 
     /** An invocation, from its arrival to its outcome. */
@@ -28,7 +29,7 @@ final class Environment {
     private final CompletableFuture<Outcome> ended = new CompletableFuture<>();
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
     private boolean claimed = true;
-    private long usedNanos = System.nanoTime();
+    private long expiresNanos = System.nanoTime() + MAX_IDLE_TIME.toNanos();
     private @Nullable Pending pending;
 
     synchronized String claim() {
@@ -39,7 +40,7 @@ final class Environment {
             return FunctionCalls.BUSY;
         }
         claimed = true;
-        usedNanos = System.nanoTime();
+        expiresNanos = System.nanoTime() + MAX_CLAIM_TIME.toNanos();
         return FunctionCalls.OK;
     }
 
@@ -70,7 +71,7 @@ final class Environment {
         synchronized (this) {
             pending = null;
             claimed = false;
-            usedNanos = System.nanoTime();
+            expiresNanos = System.nanoTime() + MAX_IDLE_TIME.toNanos();
         }
         Outcome outcome = call.outcome().join();
         return new Outcome(
@@ -127,9 +128,9 @@ final class Environment {
 
     /** Blocks until it has ended. That also frees a claim whose node was lost. */
     void endWhenIdle() throws InterruptedException {
-        while (!await(ended, MAX_IDLE_TIME.dividedBy(10))) {
+        while (!await(ended, Duration.ofSeconds(2))) {
             synchronized (this) {
-                if (pending == null && System.nanoTime() - usedNanos > MAX_IDLE_TIME.toNanos()) {
+                if (pending == null && System.nanoTime() - expiresNanos > 0) {
                     end(Outcome.of(FunctionCalls.GONE));
                 }
             }

@@ -17,8 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,7 +27,6 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class ManagedCalls {
     private static final String AUTHORITY_FILE = "/var/gantry-ca.pem";
-    private static final int MAX_SETUP_SECONDS = 90;
 
     /** What a function's container gets; the mounts are by their paths in it. */
     public record Additions(Map<String, String> variables, Map<String, Path> mounts) {}
@@ -113,7 +110,14 @@ public final class ManagedCalls {
                 slot.setup().complete(JsonMapper.shared().readValue(body.stream(), Setup.class));
                 yield prepare(slot, null);
             }
-            case FunctionCalls.CODE -> prepare(slot, body);
+            case FunctionCalls.CODE -> {
+                try {
+                    yield prepare(slot, body);
+                } catch (IOException failure) {
+                    slot.environment().end(Outcome.of(FunctionCalls.GONE));
+                    throw failure;
+                }
+            }
             default ->
                     throw new IOException("This worker does not know the call " + request.verb());
         };
@@ -168,18 +172,23 @@ public final class ManagedCalls {
         code.trim(id -> slots.values().stream().anyMatch(each -> each.uses(id)));
     }
 
-    /**
-     * Waits for a node's setup, and serves the Runtime API in the network namespace of a process.
-     */
+    /** Waits until a node has set a function up. */
+    public Map<String, Path> awaitMounts(String taskArn) throws IOException, InterruptedException {
+        try {
+            return slot(taskArn).mounts().get();
+        } catch (ExecutionException ended) {
+            throw new IOException("no node has sent the function's code", ended);
+        }
+    }
+
+    /** Serves the Runtime API in the network namespace of a process. */
     public Additions attach(String taskArn, long pid, URI relay)
             throws IOException, InterruptedException {
-        Slot slot = slot(taskArn);
-        Map<String, Path> mounts;
-        try {
-            mounts = slot.mounts().get(MAX_SETUP_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException late) {
-            throw new IOException("no node has sent the function's code", late);
+        Slot slot = slots.get(taskArn);
+        if (slot == null) {
+            throw new IOException("the function's environment has ended");
         }
+        Map<String, Path> mounts = awaitMounts(taskArn);
         Setup setup = slot.setup().join();
         RuntimeApi.start(
                 slot.environment(),

@@ -7,6 +7,7 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -24,7 +25,6 @@ import org.apache.commons.io.IOUtils;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.HttpException;
-import org.apache.hc.core5.http.impl.io.DefaultBHttpServerConnection;
 import org.apache.hc.core5.http.io.entity.InputStreamEntity;
 import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ final class RuntimeApi {
     private static final Logger log = LoggerFactory.getLogger(RuntimeApi.class);
     private static final Pattern RESULT =
             Pattern.compile("POST /2018-06-01/runtime/invocation/([^/]+)/(response|error)");
-    private static final int MAX_SOCKETS = 16;
+    private static final int MAX_SOCKETS = 8;
     private static final int MAX_REPORT_BYTES = 60_000;
     private static final String TOO_LARGE =
             "{\"errorType\":\"Function.ResponseSizeTooLarge\",\"errorMessage\":\"Response payload size exceeded maximum allowed payload size (6291456 bytes).\"}";
@@ -109,9 +109,11 @@ final class RuntimeApi {
 
     private void serve(Socket socket, @Nullable String keyStore) {
         try (socket;
-                var connection = new DefaultBHttpServerConnection("http", TaskNetwork.LIMITS)) {
+                var connection =
+                        new RuntimeConnection(
+                                keyStore == null ? socket : secure(socket, keyStore))) {
             socket.setTcpNoDelay(true);
-            connection.bind(keyStore == null ? socket : secure(socket, keyStore));
+
             for (var request = connection.receiveRequestHeader();
                     request != null;
                     request = connection.receiveRequestHeader()) {
@@ -121,11 +123,9 @@ final class RuntimeApi {
                 }
                 connection.receiveRequestEntity(request);
                 ClassicHttpResponse response;
-                try (InputStream body =
-                        request.getEntity() == null
-                                ? InputStream.nullInputStream()
-                                : request.getEntity().getContent()) {
+                try (InputStream body = connection.body(request)) {
                     response = answer(request, body);
+                    body.transferTo(OutputStream.nullOutputStream());
                 }
                 connection.sendResponseHeader(response);
                 connection.sendResponseEntity(response);

@@ -29,8 +29,8 @@ import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 
 /** Listens and makes HTTP calls in the network namespace of a task. */
 final class TaskNetwork implements Closeable {
-    static final Http1Config LIMITS =
-            Http1Config.custom().setMaxLineLength(1 << 16).setMaxHeaderCount(32).build();
+    private static final Http1Config LIMITS =
+            Http1Config.custom().setMaxLineLength(4 << 10).setMaxHeaderCount(32).build();
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int MAX_IDLE_CONNECTIONS = 64;
 

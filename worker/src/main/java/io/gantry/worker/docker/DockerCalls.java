@@ -67,6 +67,12 @@ final class DockerCalls implements ContainerStreams.Calls {
         return PauseContainers.pid(found.getId(), found);
     }
 
+    void awaitSetup(AcsTask task) throws IOException, InterruptedException {
+        if (calls != null && isFunction(task)) {
+            calls.awaitMounts(task.arn());
+        }
+    }
+
     /**
      * Adds a function's code and variables to a container that has the network of a pause
      * container.

@@ -248,6 +248,7 @@ public final class DockerRuntime implements ContainerRuntime {
                     AgentEvent.Pulled pulled = images.pull(order);
                     // Waits for them here, as only a few containers are created at a time.
                     volumes.mount(order.key().taskArn());
+                    calls.awaitSetup(order.task());
                     events.accept(pulled);
                 });
     }

@@ -53,7 +53,7 @@ final class TaggingApiCheck {
         assertThat(found(api, resource.type, "3")).containsExactly(arn);
         assertThat(found(api, resource.type.split(":", -1)[0], "3")).containsExactly(arn);
         assertThat(found(api, resource.type, "4")).isEmpty();
-        assertThat(found(api, "sqs", "3")).isEmpty();
+        assertThat(found(api, "kinesis", "3")).isEmpty();
     }
 
     private static List<String> found(

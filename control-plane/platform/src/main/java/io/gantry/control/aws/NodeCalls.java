@@ -65,13 +65,13 @@ public final class NodeCalls {
                         () -> blockingAs(service, region, request, token), bound.executor());
     }
 
-    /** Makes that call on this thread, and returns whether it has succeeded. */
-    public boolean tryAs(ServicePrincipal service, String region, SdkPojo request, String token) {
+    /** Makes that call on this thread, and returns its HTTP status. */
+    public int statusAs(ServicePrincipal service, String region, SdkPojo request, String token) {
         try {
             blockingAs(service, region, request, token);
-            return true;
+            return 200;
         } catch (AwsServiceException failure) {
-            return false;
+            return failure.statusCode();
         }
     }
 

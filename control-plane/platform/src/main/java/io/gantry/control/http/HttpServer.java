@@ -156,6 +156,7 @@ public final class HttpServer implements AutoCloseable {
                         virtualThreads,
                         connections,
                         new RequestBudget(limits.bufferBytes()),
+                        new RequestBudget(limits.bufferBytes()),
                         new RequestBudget(limits.bufferBytes()));
         AcceptHooks.add(vertx, connections::accept);
         var options =

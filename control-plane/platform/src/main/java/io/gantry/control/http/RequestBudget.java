@@ -3,6 +3,8 @@ package io.gantry.control.http;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.common.wire.RequestKind;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -33,6 +35,9 @@ final class RequestBudget {
     private final Semaphore decoded;
     private final int maxDecodedKib;
 
+    /** What the invocations of each function hold. One may take no more once it has half. */
+    private final Map<String, Integer> kibByFunction = new ConcurrentHashMap<>();
+
     RequestBudget(long bufferBytes) {
         int kib = Math.clamp(bufferBytes >> 10, 1, Integer.MAX_VALUE / 2);
         bodies = new Semaphore(kib);
@@ -50,7 +55,14 @@ final class RequestBudget {
 
     /** Reserves a body without waiting. If that succeeds, {@link #handle} releases it. */
     boolean reserve(HttpRequest request) {
-        return bodies.tryAcquire(bodyKib(request));
+        if (kibByFunction.getOrDefault(request.path(), 0) > maxDecodedKib / 4
+                || !bodies.tryAcquire(bodyKib(request))) {
+            return false;
+        }
+        if (RequestKind.of(request) == RequestKind.INVOCATION) {
+            kibByFunction.merge(request.path(), bodyKib(request), Integer::sum);
+        }
+        return true;
     }
 
     /** Runs a handler once there is room for the decoded request. Blocks. */
@@ -70,6 +82,9 @@ final class RequestBudget {
             return EXHAUSTED;
         } finally {
             bodies.release(bodyKib(request));
+            kibByFunction.computeIfPresent(
+                    request.path(),
+                    (_, held) -> held == bodyKib(request) ? null : held - bodyKib(request));
         }
     }
 

@@ -3,6 +3,7 @@ package io.gantry.control.http;
 import static io.gantry.control.http.HttpServer.MAX_HEADERS;
 
 import io.gantry.common.acs.AwsEndpoints;
+import io.gantry.common.stream.FunctionCalls;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
@@ -13,10 +14,12 @@ import io.gantry.control.http.HttpServer.Site;
 import io.gantry.control.http.HttpServer.Upgrade;
 import io.gantry.control.operator.OperatorApi;
 import io.gantry.control.operator.OperatorDownload;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +43,8 @@ record RequestRouter(
         ExecutorService virtualThreads,
         ConnectionLimiter connections,
         RequestBudget requests,
-        RequestBudget dataRequests) {
+        RequestBudget dataRequests,
+        RequestBudget invocations) {
     private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
 
     void handle(HttpServerRequest request) {
@@ -176,11 +180,30 @@ record RequestRouter(
 
     private void answerWithinBudget(HttpServerRequest request, HttpRequest whole, Page page) {
         // A function or engine that hangs must not use up the budget of all other requests.
-        RequestBudget budget = RequestKind.of(whole).isData() ? dataRequests : requests;
+        RequestBudget budget =
+                switch (RequestKind.of(whole)) {
+                    case CONTROL, FUNCTION -> requests;
+                    case QUEUE, TABLE -> dataRequests;
+                    case INVOCATION -> {
+                        setIdleLimit(request, FunctionCalls.MAX_SILENT_SECONDS);
+                        request.response()
+                                .bodyEndHandler(
+                                        _ -> setIdleLimit(request, HttpServer.IDLE_SECONDS));
+                        yield invocations;
+                    }
+                };
         if (budget.reserve(whole)) {
             answer(request, () -> budget.handle(whole, page::reply));
         } else {
             Responses.write(request, RequestBudget.EXHAUSTED);
+        }
+    }
+
+    /** Vert.x has no idle timeout for a single connection. */
+    private static void setIdleLimit(HttpServerRequest request, int seconds) {
+        var pipeline = ((ConnectionBase) request.connection()).channel().pipeline();
+        if (pipeline.get(IdleStateHandler.class) != null) {
+            pipeline.replace(IdleStateHandler.class, "idle", new IdleStateHandler(0, 0, seconds));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.gantry.worker.endpoints.http;
 
+import io.gantry.common.stream.FunctionCalls;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -110,7 +111,12 @@ public final class HttpFront {
                     .replace(
                             IdleStateHandler.class,
                             "idle",
-                            new IdleStateHandler(0, 0, ApiRelay.IDLE_SECONDS));
+                            new IdleStateHandler(
+                                    0,
+                                    0,
+                                    String.valueOf(request.path()).endsWith("/invocations")
+                                            ? FunctionCalls.MAX_SILENT_SECONDS
+                                            : ApiRelay.IDLE_SECONDS));
             relay.relay(request);
             return;
         }

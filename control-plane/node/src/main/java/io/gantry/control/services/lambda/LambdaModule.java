@@ -48,7 +48,11 @@ public record LambdaModule(
     @Override
     public List<ServiceApi> services() {
         var service =
-                ServiceApi.regional(node, Api.restJson("lambda"))
+                ServiceApi.regional(
+                                node,
+                                Api.restJson("lambda")
+                                        .lacks(
+                                                "(Gantry does not support function URLs, response streaming, layers, extensions, code signing or provisioned concurrency.)"))
                         .rejectsWith(LambdaResources.INVALID);
         new FunctionApi(new CodeUploads(authorizer)).declare(service);
         FunctionReads.declare(service);

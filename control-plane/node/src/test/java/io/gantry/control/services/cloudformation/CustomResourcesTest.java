@@ -1,7 +1,6 @@
 package io.gantry.control.services.cloudformation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.wire.HttpRequest;
 import io.gantry.control.TestNode;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.lambda.LambdaClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -155,18 +155,11 @@ class CustomResourcesTest {
     }
 
     @Test
-    void aFunctionThatWouldHaveToRunIsRejected() {
-        for (String template :
-                List.of(
-                        TEMPLATE.replace("notify", "other"),
-                        TEMPLATE.replace("!GetAtt Function.Arn", "x"),
-                        TEMPLATE.replace(
-                                "Outputs:",
-                                "  Use: {Type: AWS::SSM::Parameter, Properties: {Type: String, Value: !Ref Function}}\nOutputs:"))) {
-            assertThatThrownBy(() -> stacks.begin("s", template, "Name=a"))
-                    .hasMessageContaining("AWS::Lambda::Function")
-                    .hasMessageContaining("[Function]");
-        }
+    void aFunctionWithAWebhookNeedsOnlyItsName() {
+        listen(node, 200, request -> respond(node, request, success(request)));
+        stacks.begin("s", TEMPLATE.replace(", Code: {ZipFile: x}, Role: x", ""), "Name=a");
+        stacks.await("s").succeeded();
+        assertThat(node.client(LambdaClient.builder()).listFunctions().functions()).isEmpty();
     }
 
     @Test

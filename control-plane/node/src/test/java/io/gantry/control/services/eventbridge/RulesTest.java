@@ -100,11 +100,11 @@ final class RulesTest extends RulesFixture {
         fails(
                 "ValidationException",
                 "not a supported target",
-                () -> rule(SHOP, Target.builder().arn(PREFIX.formatted("sqs") + "queue")));
+                () -> rule(SHOP, Target.builder().arn(PREFIX.formatted("kinesis") + "stream/s")));
         fails(
                 "ValidationException",
-                "'functions'",
-                () -> rule(SHOP, Target.builder().arn(PREFIX.formatted("lambda") + "function:f")));
+                "SqsParameters",
+                () -> rule(SHOP, Target.builder().arn(PREFIX.formatted("sqs") + "jobs.fifo")));
         fails(
                 "ValidationException",
                 "EcsParameters",

@@ -1,6 +1,7 @@
 package io.gantry.control.services.ecs.controller;
 
 import io.gantry.control.aws.Destinations;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.webhook.WebhookClient;
 import io.gantry.control.kernel.state.AccountRegion;
@@ -10,12 +11,17 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.lambda.model.InvokeResponse;
 
 /** Calls hooks over HTTP, or as Lambda functions. */
 public final class HttpWebhooks implements Webhooks {
     /** The maximum duration of a Lambda function. */
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
+
+    private static final int MAX_RESULT_BYTES = 32 << 10;
+    private static final Logger log = LoggerFactory.getLogger(HttpWebhooks.class);
 
     private final WebhookClient client;
     private final NodeCalls calls;
@@ -45,12 +51,22 @@ public final class HttpWebhooks implements Webhooks {
                         InvokeResponse.class,
                         null)
                 .thenApply(
-                        result ->
-                                new Answer(
-                                        result.functionError() == null ? 200 : 400,
-                                        new String(
-                                                result.payload().asByteArrayUnsafe(),
-                                                StandardCharsets.UTF_8)))
-                .exceptionally(failure -> new Answer(NodeCalls.error(failure).statusCode(), ""));
+                        result -> {
+                            byte[] body = result.payload().asByteArrayUnsafe();
+                            ErrorType.VALIDATION.unless(
+                                    result.functionError() == null
+                                            && body.length <= MAX_RESULT_BYTES,
+                                    "It has failed, or returned more than 32 KiB; see its log.");
+                            return new Answer(200, new String(body, StandardCharsets.UTF_8));
+                        })
+                .exceptionally(
+                        failure -> {
+                            var error = NodeCalls.error(failure);
+                            log.atWarn()
+                                    .addKeyValue("function", function)
+                                    .addKeyValue("cause", error.awsErrorDetails().errorMessage())
+                                    .log("a hook's function gave no result");
+                            return new Answer(error.statusCode(), "");
+                        });
     }
 }

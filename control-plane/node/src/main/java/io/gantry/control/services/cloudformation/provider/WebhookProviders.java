@@ -41,6 +41,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class WebhookProviders {
     private static final int MAX_ATTEMPTS = 3;
     private static final int MAX_OUTCOME_BYTES = 500;
+    private static final long MAX_THROTTLED_MILLIS = 120_000;
     private static final long RETRY_MILLIS = 5_000;
     private static final long UNKNOWN_OUTCOME_MILLIS = 60_000;
 
@@ -180,7 +181,8 @@ public final class WebhookProviders {
                         invoke(
                                 identity,
                                 Destinations.invocation(functionArn, body),
-                                node.clock().nowMillis() + timeout.toMillis()));
+                                node.clock().nowMillis()
+                                        + Math.min(timeout.toMillis(), MAX_THROTTLED_MILLIS)));
     }
 
     private void send(
@@ -236,7 +238,7 @@ public final class WebhookProviders {
                         });
     }
 
-    /** The same for a function. Being throttled uses no attempt. */
+    /** The same for a function. It waits while that is throttled. */
     private CompletableFuture<String> invoke(
             Identity identity, InvokeRequest request, long endMillis) {
         return node.calls()
@@ -256,7 +258,7 @@ public final class WebhookProviders {
                 .exceptionallyCompose(
                         failure -> {
                             var error = NodeCalls.error(failure).awsErrorDetails();
-                            if (!error.errorMessage().startsWith("Rate Exceeded")
+                            if (NodeCalls.error(failure).statusCode() != 429
                                     || node.clock().nowMillis() > endMillis) {
                                 return CompletableFuture.completedFuture(error.errorMessage());
                             }

@@ -57,6 +57,7 @@ public final class ResourceHandler {
         private final Set<String> withoutEffect = new TreeSet<>();
         private final Set<String> unsupported = new TreeSet<>();
         private final Set<String> required = new TreeSet<>();
+        private List<String> optional = List.of();
         private List<String> attributes;
         private final Set<String> goneCodes = new TreeSet<>();
         private Predicate<String> replaces;
@@ -92,6 +93,12 @@ public final class ResourceHandler {
         /** Accepts properties that have no meaning here. The steps do not see them. */
         public Builder withoutEffect(String... names) {
             withoutEffect.addAll(List.of(names));
+            return this;
+        }
+
+        /** Leaves required properties of the schema to the steps. */
+        public Builder optional(String... names) {
+            optional = List.of(names);
             return this;
         }
 
@@ -209,7 +216,7 @@ public final class ResourceHandler {
 
         public ResourceHandler build() {
             schema.required().stream()
-                    .filter(each -> !withoutEffect.contains(each))
+                    .filter(each -> !withoutEffect.contains(each) && !optional.contains(each))
                     .filter(each -> name == null || !each.equals(name.property()))
                     .forEach(required::add);
             return new ResourceHandler(this);

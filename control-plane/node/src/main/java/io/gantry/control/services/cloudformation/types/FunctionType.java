@@ -60,6 +60,7 @@ final class FunctionType {
     static ResourceHandler handler() {
         return ResourceHandler.of(CustomTypes.FUNCTION)
                 .allProperties()
+                .optional("Code", "Role")
                 .tags("Tags")
                 .withoutEffect(
                         "RecursiveLoop",

@@ -12,7 +12,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
+import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.CreateTableResponse;
 import software.amazon.awssdk.services.dynamodb.model.DeleteTableRequest;
@@ -102,22 +104,60 @@ final class TableType {
         var update = changes.into(UpdateTableRequest.builder()).tableName(context.id());
         // A rollback may repeat what the table has, which engines reject.
         TableDescription table = describe(context);
-        var wanted = update.build().provisionedThroughput();
-        if (wanted != null
-                && table.provisionedThroughput() != null
-                && wanted.equals(
-                        ModelCopy.into(
-                                        ProvisionedThroughput.builder(),
-                                        table.provisionedThroughput())
-                                .build())) {
-            update.provisionedThroughput((ProvisionedThroughput) null);
+        CreateTableRequest wanted = context.request(CreateTableRequest.builder()).build();
+        if (table.billingModeSummary() == null
+                ? wanted.billingMode() != BillingMode.PAY_PER_REQUEST
+                : table.billingModeSummary().billingMode() == update.build().billingMode()) {
+            update.billingMode((String) null);
         }
-        context.call(update);
+        var indexes =
+                wanted.globalSecondaryIndexes().stream()
+                        .filter(
+                                index ->
+                                        context.changed(INDEXES)
+                                                && table.globalSecondaryIndexes().stream()
+                                                        .anyMatch(
+                                                                held ->
+                                                                        held.indexName()
+                                                                                        .equals(
+                                                                                                index
+                                                                                                        .indexName())
+                                                                                && differs(
+                                                                                        index
+                                                                                                .provisionedThroughput(),
+                                                                                        held
+                                                                                                .provisionedThroughput())))
+                        .map(
+                                index ->
+                                        GlobalSecondaryIndexUpdate.builder()
+                                                .update(
+                                                        it ->
+                                                                it.indexName(index.indexName())
+                                                                        .provisionedThroughput(
+                                                                                index
+                                                                                        .provisionedThroughput()))
+                                                .build())
+                        .toList();
+        context.call(
+                update.provisionedThroughput(
+                                differs(
+                                                wanted.provisionedThroughput(),
+                                                table.provisionedThroughput())
+                                        ? wanted.provisionedThroughput()
+                                        : null)
+                        .globalSecondaryIndexUpdates(indexes.isEmpty() ? null : indexes));
         String arn = context.attribute("Arn");
         context.updateTags(
                 "Tags",
                 tags -> tags.into(TagResourceRequest.builder()).resourceArn(arn),
                 keys -> UntagResourceRequest.builder().resourceArn(arn).tagKeys(keys));
+    }
+
+    private static boolean differs(@Nullable ProvisionedThroughput wanted, @Nullable SdkPojo held) {
+        return wanted != null
+                && (held == null
+                        || !wanted.equals(
+                                ModelCopy.into(ProvisionedThroughput.builder(), held).build()));
     }
 
     private static TableDescription describe(ResourceContext context) {
@@ -189,11 +229,19 @@ final class TableType {
                                                         RequestMembers.text(index, "IndexName"))))
                 .map(
                         index ->
-                                RequestMembers.texts(
-                                        index,
-                                        "IndexName",
-                                        "KeySchema.AttributeName",
-                                        "Projection.ProjectionType"))
+                                Stream.concat(
+                                                RequestMembers.texts(
+                                                        index,
+                                                        "IndexName",
+                                                        "KeySchema.AttributeName",
+                                                        "Projection.ProjectionType")
+                                                        .stream(),
+                                                RequestMembers.texts(
+                                                                index,
+                                                                "Projection.NonKeyAttributes")
+                                                        .stream()
+                                                        .sorted())
+                                        .toList())
                 .collect(Collectors.toSet());
     }
 

@@ -3,6 +3,8 @@ package io.gantry.control.services.dynamodb.api;
 import static io.gantry.control.services.dynamodb.api.TableApi.TABLE;
 
 import io.gantry.common.wire.Api;
+import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.Scope;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.dynamodb.model.BatchGetItemRequest;
@@ -29,7 +33,10 @@ import software.amazon.awssdk.services.dynamodb.model.TransactWriteItemsRequest;
 import software.amazon.awssdk.services.dynamodb.model.UpdateItemRequest;
 
 /** Authorizes the operations on items, which the engine serves. */
-public record ItemApi(TableEngine engine) {
+public record ItemApi(TableEngine engine, Semaphore replyMib) {
+    private static final int MAX_REPLY_MIB = 64;
+    private static final int MAX_BATCH_MIB = 16;
+    private static final int MAX_WAIT_SECONDS = 5;
     private static final Map<String, String> CONDITIONS =
             Map.of(
                     "Select",
@@ -39,12 +46,16 @@ public record ItemApi(TableEngine engine) {
                     "ReturnConsumedCapacity",
                     "NONE");
 
+    public ItemApi(TableEngine engine) {
+        this(engine, new Semaphore(MAX_REPLY_MIB, true));
+    }
+
     public void declare(ServiceApi service) {
         service.read(GetItemRequest.class, engine::forward).permissions(ItemApi::onTables);
-        service.read(QueryRequest.class, engine::forward).permissions(ItemApi::onTables);
-        service.read(ScanRequest.class, engine::forward).permissions(ItemApi::onTables);
-        service.read(BatchGetItemRequest.class, engine::forward).permissions(ItemApi::onTables);
-        service.read(TransactGetItemsRequest.class, engine::forward)
+        service.read(QueryRequest.class, this::readMany).permissions(ItemApi::onTables);
+        service.read(ScanRequest.class, this::readMany).permissions(ItemApi::onTables);
+        service.read(BatchGetItemRequest.class, this::readMany).permissions(ItemApi::onTables);
+        service.read(TransactGetItemsRequest.class, this::readMany)
                 .action("dynamodb:GetItem")
                 .permissions(ItemApi::ofTransaction);
         Stream.<Class<? extends SdkPojo>>of(
@@ -63,6 +74,31 @@ public record ItemApi(TableEngine engine) {
                 .permissions(ItemApi::ofTransaction)
                 .level(Operation.Level.DATA_WRITE)
                 .sensitive();
+    }
+
+    /** Reserves what its reply may take. */
+    private SdkPojo readMany(RequestContext context, SdkPojo request) {
+        int items =
+                request instanceof BatchGetItemRequest batch
+                        ? batch.requestItems().values().stream()
+                                .mapToInt(each -> each.keys().size())
+                                .sum()
+                        : RequestMembers.structures(request, "TransactItems").size();
+        int mib = Math.clamp(items / 2, 1, MAX_BATCH_MIB);
+        try {
+            new ErrorType("ThrottlingException")
+                    .unless(
+                            replyMib.tryAcquire(mib, MAX_WAIT_SECONDS, TimeUnit.SECONDS),
+                            "Too many large reads are in progress.");
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            throw AwsErrors.unavailable("The node is stopping.");
+        }
+        try {
+            return engine.forward(context, request);
+        } finally {
+            replyMib.release(mib);
+        }
     }
 
     /** All accounts are one client to the engine, so their tokens must not collide. */

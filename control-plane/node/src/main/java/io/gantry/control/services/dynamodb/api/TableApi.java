@@ -245,6 +245,13 @@ public record TableApi(TableEngine engine) {
                                             !row.model().own().deletionProtectionEnabled(),
                                             "Resource cannot be deleted as it is currently protected against deletion. Disable deletion protection first.");
                                     drop(row);
+                                    new ErrorType("ResourceNotFoundException")
+                                            .unless(
+                                                    TABLE.get(context, request)
+                                                            .model()
+                                                            .engineName()
+                                                            .equals(row.model().engineName()),
+                                                    "The table has been deleted.");
                                     return row.id();
                                 });
         return DeleteTableResponse.builder()

@@ -66,7 +66,7 @@ record TargetApi(TargetValidator validator) {
                         "QueryStringParameters")
                 .restricts(
                         "Targets.Arn",
-                        "ECS clusters, log groups, topics, functions and API destinations");
+                        "ECS clusters, log groups, topics, queues, functions and API destinations");
         service.write(RemoveTargetsRequest.class, TargetApi::remove)
                 .on(RULE)
                 .withoutEffect("Force");
@@ -75,16 +75,14 @@ record TargetApi(TargetValidator validator) {
     }
 
     /**
-     * A webhook has no resource policy, so without a role the caller must be allowed to invoke it.
+     * Any function may get a webhook, which has no resource policy, so without a role the caller
+     * must be allowed to invoke it.
      */
-    private List<Permission> invokedFunctions(SdkPojo request) {
+    private static List<Permission> invokedFunctions(SdkPojo request) {
         return RequestMembers.structures(request, "Targets").stream()
                 .filter(target -> RequestMembers.text(target, "RoleArn").isEmpty())
                 .map(target -> RequestMembers.text(target, "Arn"))
-                .filter(
-                        arn ->
-                                TargetKind.of(arn) == TargetKind.FUNCTION
-                                        && validator.functions().address(arn) != null)
+                .filter(arn -> TargetKind.of(arn) == TargetKind.FUNCTION)
                 .map(arn -> Permission.of("lambda:InvokeFunction", arn))
                 .toList();
     }

@@ -138,7 +138,8 @@ public record InvokeApi(Invoker invoker) {
                                                         .contents(account, account)
                                                         .write(new ByteArrayInputStream(payload)),
                                                 0,
-                                                context.node().clock().nowMillis()));
+                                                context.node().clock().nowMillis(),
+                                                null));
                             } catch (IOException failure) {
                                 throw AwsErrors.unavailable(
                                         "The event was not stored: " + failure.getMessage());

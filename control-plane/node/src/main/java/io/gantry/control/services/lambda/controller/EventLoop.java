@@ -9,6 +9,7 @@ import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.RegionLoop.Scope;
+import io.gantry.control.aws.core.Content;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.lambda.model.FunctionConfiguration;
 import software.amazon.awssdk.services.lambda.model.FunctionEventInvokeConfig;
@@ -151,58 +153,94 @@ public final class EventLoop implements RegionLoop.Step {
         long age = scope.node().clock().nowMillis() - row.createdAtMillis();
         boolean expired = age > 1_000L * config.maximumEventAgeInSeconds();
         String id = row.id().substring(name.name().length() + 1);
+        LambdaState.Result kept = event.result();
         try {
-            var bytes = new ByteArrayOutputStream();
-            scope.node().contents().read(event.payload(), 0, event.payload().size(), bytes);
-            String payload = bytes.toString(StandardCharsets.UTF_8);
+            String payload =
+                    new String(
+                            read(scope, event.payload()).asByteArrayUnsafe(),
+                            StandardCharsets.UTF_8);
             InvokeResponse result =
-                    expired
-                            ? null
-                            : scope.node()
-                                    .calls()
-                                    .callBlocking(
-                                            FunctionAccess.service(scope.region()),
-                                            Destinations.invocation(event.invokedArn(), payload),
-                                            InvokeResponse.class,
-                                            id);
+                    kept != null
+                            ? InvokeResponse.builder()
+                                    .executedVersion(kept.version())
+                                    .functionError(kept.error())
+                                    .payload(read(scope, kept.payload()))
+                                    .build()
+                            : expired
+                                    ? null
+                                    : scope.node()
+                                            .calls()
+                                            .callBlocking(
+                                                    FunctionAccess.service(scope.region()),
+                                                    Destinations.invocation(
+                                                            event.invokedArn(), payload),
+                                                    InvokeResponse.class,
+                                                    id);
             if (result != null
                     && result.functionError() != null
                     && event.failures() < config.maximumRetryAttempts()) {
-                return retry(scope, row, event.failures() + 1, RETRY_MILLIS << event.failures());
+                return retry(
+                        scope, row, event.failures() + 1, RETRY_MILLIS << event.failures(), null);
             }
-            new EventOutcome(id, event, payload, result)
-                    .deliveries(config, revision.config(), scope.node().clock().now())
-                    .forEach(request -> deliver(scope, revision.config(), request, id));
-            return EVENTS.deletion(row.id());
+            if (new EventOutcome(id, event, payload, result)
+                    .deliveries(config, revision.config(), scope.node().clock().now()).stream()
+                            .allMatch(request -> deliver(scope, revision.config(), request, id))) {
+                return EVENTS.deletion(row.id());
+            }
+            if (kept == null && result != null) {
+                kept =
+                        new LambdaState.Result(
+                                result.executedVersion(),
+                                result.functionError(),
+                                scope.node().contents().write(result.payload().asInputStream()));
+            }
         } catch (IOException | AwsServiceException failure) {
-            boolean dropped = age > 2_000L * DEFAULTS.maximumEventAgeInSeconds();
-            (dropped ? log.atWarn() : log.atDebug())
-                    .setCause(failure)
-                    .addKeyValue("function", name)
-                    .log("an event was not delivered");
-            return dropped
-                    ? EVENTS.deletion(row.id())
-                    : retry(
-                            scope,
-                            row,
-                            event.failures(),
-                            Math.clamp(age / 2, 1_000, 5 * RETRY_MILLIS));
+            log.atDebug().setCause(failure).addKeyValue("function", name).log("an event waits");
         }
+        return postpone(scope, row, age, kept);
+    }
+
+    private static SdkBytes read(Scope scope, Content content) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        scope.node().contents().read(content, 0, content.size(), bytes);
+        return SdkBytes.fromByteArrayUnsafe(bytes.toByteArray());
+    }
+
+    private static Command postpone(
+            Scope scope,
+            Resource<StoredEvent> row,
+            long ageMillis,
+            LambdaState.@Nullable Result result) {
+        if (ageMillis > 2_000L * DEFAULTS.maximumEventAgeInSeconds()) {
+            log.atWarn().addKeyValue("event", row.id()).log("an event was dropped");
+            return EVENTS.deletion(row.id());
+        }
+        return retry(
+                scope,
+                row,
+                row.model().failures(),
+                Math.clamp(ageMillis / 2, 1_000, 5 * RETRY_MILLIS),
+                result);
     }
 
     private static Command retry(
-            Scope scope, Resource<StoredEvent> row, int failures, long delayMillis) {
+            Scope scope,
+            Resource<StoredEvent> row,
+            int failures,
+            long delayMillis,
+            LambdaState.@Nullable Result result) {
         return new ResourceCommands.PutResource(
                 row.withModel(
                         new StoredEvent(
                                 row.model().invokedArn(),
                                 row.model().payload(),
                                 failures,
-                                scope.node().clock().nowMillis() + delayMillis)));
+                                scope.node().clock().nowMillis() + delayMillis,
+                                result)));
     }
 
-    /** Throws if the destination is unavailable, so that the event is kept. */
-    private static void deliver(
+    /** False if the destination is unavailable. */
+    private static boolean deliver(
             Scope scope, FunctionConfiguration function, SdkPojo request, String id) {
         try {
             scope.node()
@@ -214,7 +252,7 @@ public final class EventLoop implements RegionLoop.Step {
                             null);
         } catch (AwsServiceException error) {
             if (NodeCalls.isRetryable(error)) {
-                throw error;
+                return false;
             }
             log.atWarn()
                     .addKeyValue("function", function.functionArn())
@@ -222,5 +260,6 @@ public final class EventLoop implements RegionLoop.Step {
                     .addKeyValue("cause", error.awsErrorDetails().errorCode())
                     .log("a destination rejected an event");
         }
+        return true;
     }
 }

@@ -17,7 +17,6 @@ import software.amazon.awssdk.services.lambda.model.FunctionConfiguration;
 import software.amazon.awssdk.services.lambda.model.FunctionEventInvokeConfig;
 import software.amazon.awssdk.services.lambda.model.InvokeResponse;
 import software.amazon.awssdk.services.sns.model.PublishRequest;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -80,11 +79,9 @@ record EventOutcome(
                 result == null || result.payload().asByteArrayUnsafe().length > MAX_RESULT_BYTES
                         ? new byte[0]
                         : result.payload().asByteArrayUnsafe();
-        try {
-            return JsonMapper.shared().readTree(bytes);
-        } catch (JacksonException notJson) {
-            return StringNode.valueOf(new String(bytes, StandardCharsets.UTF_8));
-        }
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        JsonNode json = BoundedJson.parse(text);
+        return json.isMissingNode() ? StringNode.valueOf(text) : json;
     }
 
     private String record(Instant now) {

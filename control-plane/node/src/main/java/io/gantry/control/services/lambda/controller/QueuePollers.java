@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -58,7 +59,7 @@ public final class QueuePollers implements RegionLoop.Step {
 
     /**
      * The bytes of the batches in progress on this node, above which no mapping has more than one
-     * poller.
+     * poller or waits for more messages. At twice that, none polls.
      */
     private static final long MAX_HELD_BYTES = 16 << 20;
 
@@ -133,7 +134,7 @@ public final class QueuePollers implements RegionLoop.Step {
         return function != null
                 && count <= function.model().concurrency()
                 && (scaling == null || count <= scaling.maximumConcurrency())
-                && (count == 1 || heldBytes.get() < MAX_HELD_BYTES)
+                && heldBytes.get() < (count == 1 ? 2 : 1) * MAX_HELD_BYTES
                 && now >= pollers.notBeforeMillis
                 && now - steppedAtMillis < BACKOFF_MILLIS
                 && row.equals(MAPPINGS.find(current(scope), row.id()));
@@ -154,13 +155,7 @@ public final class QueuePollers implements RegionLoop.Step {
                                 row.model(),
                                 FunctionAccess.role(
                                         scope.node(), scope.region(), revision.config()));
-                List<List<ObjectNode>> batches =
-                        source.receive(
-                                RequestMembers.texts(row.model(), "FilterCriteria.Filters.Pattern")
-                                        .stream()
-                                        .map(filters)
-                                        .toList());
-                if (batches.isEmpty() || !process(source, batches, pollers)) {
+                if (!process(source, row, pollers)) {
                     return;
                 }
             }
@@ -178,20 +173,32 @@ public final class QueuePollers implements RegionLoop.Step {
         }
     }
 
-    /** Stops at the first failure, which keeps the order of a FIFO queue. */
-    private boolean process(Source source, List<List<ObjectNode>> batches, Pollers pollers) {
-        long bytes =
-                batches.stream()
-                        .flatMap(List::stream)
-                        .mapToLong(each -> each.path("body").asString().length() + 2_048L)
-                        .sum();
-        heldBytes.addAndGet(bytes);
-        pollers.invoking.incrementAndGet();
+    /**
+     * Whether there were messages, and all succeeded. It stops at the first failure, which keeps
+     * the order of a FIFO queue.
+     */
+    private boolean process(
+            Source source, Resource<EventSourceMappingConfiguration> row, Pollers pollers) {
+        var own = new AtomicLong();
         try {
-            return batches.stream().allMatch(source::invoke);
+            var batches =
+                    source.receive(
+                            RequestMembers.texts(row.model(), "FilterCriteria.Filters.Pattern")
+                                    .stream()
+                                    .map(filters)
+                                    .toList(),
+                            bytes ->
+                                    heldBytes.addAndGet(bytes - own.getAndSet(bytes))
+                                                    < MAX_HELD_BYTES
+                                            && mayPoll(source.scope(), row, pollers, 1));
+            pollers.invoking.incrementAndGet();
+            try {
+                return !batches.isEmpty() && batches.stream().allMatch(source::invoke);
+            } finally {
+                pollers.invoking.decrementAndGet();
+            }
         } finally {
-            heldBytes.addAndGet(-bytes);
-            pollers.invoking.decrementAndGet();
+            heldBytes.addAndGet(-own.get());
         }
     }
 
@@ -201,7 +208,7 @@ public final class QueuePollers implements RegionLoop.Step {
          * One batch, or more if its last messages exceed a payload; none if the queue is empty.
          * Messages that match no filter are deleted.
          */
-        List<List<ObjectNode>> receive(List<Predicate<JsonNode>> filters) {
+        List<List<ObjectNode>> receive(List<Predicate<JsonNode>> filters, IntPredicate mayHold) {
             var batches = new ArrayList<List<ObjectNode>>(List.of(new ArrayList<>()));
             long end =
                     scope.node().clock().nowMillis()
@@ -243,7 +250,8 @@ public final class QueuePollers implements RegionLoop.Step {
                     batches.getLast().add(record);
                 }
                 delete(unwanted);
-            } while (batches.size() == 1
+            } while (mayHold.test(bytes + (batches.size() - 1) * MAX_BATCH_BYTES)
+                    && batches.size() == 1
                     && batches.getFirst().size() < mapping.batchSize()
                     && scope.node().clock().nowMillis() < end);
             return batches;

@@ -27,8 +27,17 @@ public final class LambdaState {
      * An asynchronous invocation. Its id is the function's name, a colon and the request's id.
      *
      * @param failures how often the function has failed
+     * @param result set while only its destinations are retried
      */
-    public record StoredEvent(String invokedArn, Content payload, int failures, long dueAtMillis) {}
+    public record StoredEvent(
+            String invokedArn,
+            Content payload,
+            int failures,
+            long dueAtMillis,
+            @Nullable Result result) {}
+
+    /** What the last attempt of an event has returned. */
+    public record Result(String version, @Nullable String error, Content payload) {}
 
     public static final ResourceType<FunctionRow> FUNCTIONS =
             ResourceType.of("lambda.functions", FunctionRow.class, "The function", DUPLICATE)
@@ -104,7 +113,18 @@ public final class LambdaState {
                                                                         each.config().functionArn(),
                                                                         zip))),
                 EVENTS.list(view, "")
-                        .map(row -> Map.entry(row.model().invokedArn(), row.model().payload())));
+                        .map(Resource::model)
+                        .flatMap(
+                                event ->
+                                        Stream.concat(
+                                                        Stream.of(event.payload()),
+                                                        Stream.ofNullable(event.result())
+                                                                .map(Result::payload))
+                                                .map(
+                                                        content ->
+                                                                Map.entry(
+                                                                        event.invokedArn(),
+                                                                        content))));
     }
 
     public static Stream<StoredItem> items(View view) {

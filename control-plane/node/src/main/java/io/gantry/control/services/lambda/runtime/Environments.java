@@ -3,6 +3,7 @@ package io.gantry.control.services.lambda.runtime;
 import io.gantry.common.check.Check;
 import io.gantry.common.model.ManagedTasks;
 import io.gantry.common.model.TaskId;
+import io.gantry.common.model.WorkerId;
 import io.gantry.common.stream.FunctionCalls;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.aws.Authorizer;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -90,6 +92,9 @@ public final class Environments {
     private final Map<Engine.Version, String> images;
     private final Set<TaskId> inUse = ConcurrentHashMap.newKeySet();
 
+    /** Until when workers that did not answer are not asked. */
+    private final Map<WorkerId, Long> silent = new ConcurrentHashMap<>();
+
     public Environments(
             TaskCommands tasks, Authorizer authorizer, Map<Engine.Version, String> images) {
         this.tasks = tasks;
@@ -144,7 +149,7 @@ public final class Environments {
             long now = context.node().clock().nowMillis();
             if (!limited
                     && now >= evictAt
-                    && evict(context, reachable(context).filter(each -> !need.isServedBy(each)))) {
+                    && evict(context, inTheWay(need, own.isEmpty() ? 1 : 2))) {
                 evictAt = now + 1_000;
             }
             boolean reserved = limited && function.reservedConcurrency() != null;
@@ -164,16 +169,42 @@ public final class Environments {
         }
     }
 
+    /** The environments of other functions on the workers that would have room without them. */
+    private static Stream<Task> inTheWay(Need need, int count) {
+        var workers = ClusterState.of(need.context().state()).workers();
+        return reachable(need.context())
+                .filter(each -> !need.isServedBy(each))
+                .collect(Collectors.groupingBy(Task::worker))
+                .entrySet()
+                .stream()
+                .filter(
+                        each ->
+                                workers.get(each.getKey()) instanceof Worker worker
+                                        && worker.free().memoryMib()
+                                                        + each.getValue().stream()
+                                                                .mapToInt(
+                                                                        task ->
+                                                                                task.origin()
+                                                                                        .footprint()
+                                                                                        .resources()
+                                                                                        .memoryMib())
+                                                                .sum()
+                                                >= count * need.revision().config().memorySize())
+                .flatMap(each -> each.getValue().stream());
+    }
+
     void release(Task task) {
         inUse.remove(task.id());
     }
 
     private @Nullable Claim claim(RequestContext context, Stream<Task> candidates) {
+        silent.values().removeIf(until -> until < context.node().clock().nowMillis());
         for (Task task : candidates.toList()) {
-            if (!inUse.add(task.id())) {
+            if (silent.containsKey(task.worker()) || !inUse.add(task.id())) {
                 continue;
             }
             String outcome;
+            long begun = context.node().clock().nowMillis();
             try {
                 TaskChannel channel = tasks.channel(context.region(), task);
                 outcome = channel.call(FunctionCalls.CLAIM, "", new byte[0], CLAIM_TIMEOUT).verb();
@@ -182,6 +213,8 @@ public final class Environments {
                 }
             } catch (IOException unreachable) {
                 outcome = FunctionCalls.BUSY;
+                long now = context.node().clock().nowMillis();
+                silent.put(task.worker(), now + (now - begun));
             }
             release(task);
             if (outcome.equals(FunctionCalls.GONE)) {

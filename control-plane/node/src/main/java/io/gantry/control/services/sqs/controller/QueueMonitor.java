@@ -33,7 +33,6 @@ import software.amazon.awssdk.services.cloudwatch.model.Dimension;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
 import software.amazon.awssdk.services.cloudwatch.model.StandardUnit;
-import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
 /**
  * Measures the queues of one account and region, removes what has expired, and protects the engine
@@ -89,9 +88,12 @@ public final class QueueMonitor implements RegionLoop.Step {
             probedAtMillis = now;
         }
         for (var retired : SqsState.RETIRED.list(scope.state(), "").toList()) {
-            // A call that is still in progress would create it again.
-            if (unnamed(scope, retired.id()).drop()
-                    && now - retired.createdAtMillis() > 2 * MINUTE_MILLIS) {
+            // Long polls end first, and a call that is still in progress could create it again.
+            long age = now - retired.createdAtMillis();
+            if (age > MINUTE_MILLIS / 2
+                    && engine.unnamed(scope.region(), retired.id()).drop()
+                    && age > 2 * MINUTE_MILLIS
+                    && !isRestoring(scope, now)) {
                 var _ = scope.commands().submit(SqsState.RETIRED.deletion(retired.id()));
             }
         }
@@ -102,8 +104,14 @@ public final class QueueMonitor implements RegionLoop.Step {
                         row ->
                                 bytes.put(
                                         row,
-                                        measure(scope, engine.open(scope.region(), row, false), now)
-                                                .bytes()));
+                                        Math.max(
+                                                measure(
+                                                                scope,
+                                                                engine.open(
+                                                                        scope.region(), row, false),
+                                                                now)
+                                                        .bytes(),
+                                                lingeringBytes(scope, row, now))));
         estimates
                 .keySet()
                 .retainAll(
@@ -133,30 +141,12 @@ public final class QueueMonitor implements RegionLoop.Step {
                 });
     }
 
-    /** It has no retention, so a receive deletes its messages. */
-    private EngineQueue unnamed(Scope scope, String engineName) {
-        return engine.open(
-                scope.region(),
-                Resource.of("", new QueueRow(engineName, Map.of(), 0, false)),
-                false);
-    }
-
     /** Replaces an engine that answers, but stores nothing any more. */
     private void probe(Scope scope) {
-        EngineQueue queue = unnamed(scope, "gantry-probe");
         try {
-            queue.receive(10, 1, 0);
-            failedProbes =
-                    queue.send(
-                                            List.of(
-                                                    SendMessageBatchRequestEntry.builder()
-                                                            .id("0")
-                                                            .messageBody("probe")
-                                                            .build()))
-                                    .failed()
-                                    .isEmpty()
-                            ? 0
-                            : failedProbes + 1;
+            engine.probes(scope.region(), 1).drop();
+            engine.requireStorage(scope.region());
+            failedProbes = 0;
         } catch (AwsServiceException failure) {
             failedProbes = failure.statusCode() == 500 ? failedProbes + 1 : 0;
         }
@@ -199,8 +189,8 @@ public final class QueueMonitor implements RegionLoop.Step {
         long oldest = last.backlog().oldestMillis();
         // Reading the metrics takes longer for an older backlog, so that is done less often.
         if (depth == 0
-                || depth > last.depth() * 1.1
-                || now - last.atMillis() > (now - oldest) / 100) {
+                ? !isRestoring(scope, now)
+                : depth > last.depth() * 1.1 || now - last.atMillis() > (now - oldest) / 100) {
             last =
                     new Estimate(
                             depth == 0
@@ -212,27 +202,52 @@ public final class QueueMonitor implements RegionLoop.Step {
                             depth,
                             now);
             estimates.put(row.engineName(), last);
-            // A receive deletes what has expired. Once it finds a message that has not, that is the
-            // oldest.
-            if (now - last.backlog().oldestMillis() > row.retentionMillis() + MINUTE_MILLIS) {
-                long bytes = last.backlog().bytes();
-                queue.receive(1, 1, 0)
-                        .forEach(
-                                first ->
-                                        estimates.put(
-                                                row.engineName(),
-                                                new Estimate(
-                                                        new Backlog(Messages.sentAt(first), bytes),
-                                                        depth,
-                                                        now)));
-            }
+        }
+        // A receive deletes what has expired. Once it finds a message that has not, that is the
+        // oldest.
+        if (depth > 0
+                && now - last.backlog().oldestMillis() > row.retentionMillis() + MINUTE_MILLIS) {
+            long bytes = last.backlog().bytes();
+            queue.receive(1, 1, 0)
+                    .forEach(
+                            first ->
+                                    estimates.put(
+                                            row.engineName(),
+                                            new Estimate(
+                                                    new Backlog(Messages.sentAt(first), bytes),
+                                                    depth,
+                                                    now)));
         }
         queue.metrics()
                 .record(
                         "ApproximateAgeOfOldestMessage",
                         StandardUnit.SECONDS,
-                        Statistics.of(Math.floor((now - last.backlog().oldestMillis()) / 1e3)));
+                        Statistics.of(
+                                depth == 0
+                                        ? 0
+                                        : Math.floor((now - last.backlog().oldestMillis()) / 1e3)));
         return last.backlog();
+    }
+
+    /** The engine answers before it has loaded its queues. */
+    private static boolean isRestoring(Scope scope, long now) {
+        var task = EngineTask.member(scope.state()).task();
+        return task != null && now - task.times().createdAt() < 2 * MINUTE_MILLIS;
+    }
+
+    /**
+     * The engine keeps a deleted message until its visibility timeout, or its deduplication, has
+     * ended.
+     */
+    private static long lingeringBytes(Scope scope, Resource<QueueRow> row, long now) {
+        long millis =
+                row.model().isFifo()
+                        ? 5 * MINUTE_MILLIS
+                        : 1_000L * row.model().number("VisibilityTimeout");
+        return (long)
+                sent(scope, row.id(), now - millis, now).stream()
+                        .mapToDouble(Backlog.Sent::bytes)
+                        .sum();
     }
 
     private static List<Backlog.Sent> sent(Scope scope, String queue, long fromMillis, long now) {

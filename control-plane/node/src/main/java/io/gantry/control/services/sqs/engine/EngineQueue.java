@@ -2,6 +2,7 @@ package io.gantry.control.services.sqs.engine;
 
 import io.gantry.common.model.Arn;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.metric.MetricRecorder;
 import io.gantry.control.aws.metric.Statistics;
 import io.gantry.control.kernel.resource.Resource;
@@ -37,6 +38,9 @@ import software.amazon.awssdk.services.sqs.model.ReceiveMessageResponse;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequest;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchResponse;
+import software.amazon.awssdk.services.sqs.model.SendMessageBatchResultEntry;
+import software.amazon.awssdk.services.sqs.model.SendMessageRequest;
+import software.amazon.awssdk.services.sqs.model.SendMessageResponse;
 import software.amazon.awssdk.services.sqs.model.SetQueueAttributesRequest;
 import software.amazon.awssdk.services.sqs.model.SetQueueAttributesResponse;
 
@@ -120,9 +124,14 @@ public record EngineQueue(
 
     public SendMessageBatchResponse send(List<SendMessageBatchRequestEntry> entries) {
         var sent =
-                call(
-                        SendMessageBatchRequest.builder().queueUrl(url()).entries(entries).build(),
-                        SendMessageBatchResponse.class);
+                row.model().isFifo()
+                        ? sendInOrder(entries)
+                        : call(
+                                SendMessageBatchRequest.builder()
+                                        .queueUrl(url())
+                                        .entries(entries)
+                                        .build(),
+                                SendMessageBatchResponse.class);
         entries.forEach(
                 each ->
                         metrics()
@@ -131,6 +140,38 @@ public record EngineQueue(
                                         StandardUnit.BYTES,
                                         Statistics.of(Messages.size(each))));
         return sent;
+    }
+
+    /**
+     * The engine stores the entries of a batch in any order. It also acknowledges a duplicate whose
+     * original it failed to store, which a further write rules out.
+     */
+    private SendMessageBatchResponse sendInOrder(List<SendMessageBatchRequestEntry> entries) {
+        var sent =
+                entries.stream()
+                        .map(
+                                each ->
+                                        ModelCopy.into(
+                                                        SendMessageBatchResultEntry.builder(),
+                                                        call(
+                                                                ModelCopy.into(
+                                                                                SendMessageRequest
+                                                                                        .builder(),
+                                                                                each)
+                                                                        .queueUrl(url())
+                                                                        .build(),
+                                                                SendMessageResponse.class))
+                                                .id(each.id())
+                                                .build())
+                        .toList();
+        engine.requireStorage(region);
+        return SendMessageBatchResponse.builder().successful(sent).build();
+    }
+
+    void sendProbe() {
+        call(
+                SendMessageRequest.builder().queueUrl(url()).messageBody("probe").build(),
+                SendMessageResponse.class);
     }
 
     /** As in AWS, an outdated receipt is no error. */

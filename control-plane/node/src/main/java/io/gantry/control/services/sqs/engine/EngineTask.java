@@ -46,12 +46,12 @@ public final class EngineTask {
      * Without WRITE_DELAY, a kill loses messages. After an error, a restarted storage actor would
      * acknowledge messages without storing them, so it stops.
      */
-    private static final String OPTIONS =
+    public static final String OPTIONS =
             """
     -Dmessages-storage.enabled=true -Dmessages-storage.uri=jdbc:h2:/data/messages;WRITE_DELAY=0 \
     -Dpekko.actor.guardian-supervisor-strategy=org.apache.pekko.actor.StoppingSupervisorStrategy \
     -Dpekko.http.server.max-connections=16384 -Dpekko.http.server.idle-timeout=infinite -Dpekko.http.server.request-timeout=25s \
-    -Dfile.encoding=UTF-8 -XX:MaxRAMPercentage=65 -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError""";
+    -Dfile.encoding=UTF-8 -XX:MaxRAMPercentage=65 -Xss16m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError""";
 
     private EngineTask() {}
 

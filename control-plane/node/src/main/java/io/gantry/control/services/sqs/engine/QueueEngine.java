@@ -16,7 +16,9 @@ import io.gantry.control.services.engines.core.Member;
 import io.gantry.control.services.sqs.core.QueueRow;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkPojo;
@@ -40,6 +42,29 @@ public final class QueueEngine {
     /** Takes whether calls wait for an engine that is starting. */
     public EngineQueue open(AccountRegion region, Resource<QueueRow> row, boolean waits) {
         return new EngineQueue(this, region, row, waits);
+    }
+
+    /** A queue of the engine that has no row. */
+    public EngineQueue unnamed(AccountRegion region, String engineName) {
+        return open(region, Resource.of("", new QueueRow(engineName, Map.of(), 0, false)), false);
+    }
+
+    /**
+     * Three queues take the probes in turn, a minute each, so that one can be dropped while unused.
+     */
+    public EngineQueue probes(AccountRegion region, int minutesAhead) {
+        return unnamed(
+                region,
+                "gantry-probe-"
+                        + (TimeUnit.MILLISECONDS.toMinutes(node.clock().nowMillis()) + minutesAhead)
+                                % 3);
+    }
+
+    /** Throws unless the engine that Gantry runs stores a message. */
+    public void requireStorage(AccountRegion region) {
+        if (external == null) {
+            probes(region, 0).sendProbe();
+        }
     }
 
     EngineReply call(AccountRegion region, SdkPojo request, boolean waits) {

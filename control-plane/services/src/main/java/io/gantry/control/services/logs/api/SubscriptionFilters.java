@@ -8,10 +8,12 @@ import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.FunctionArns;
 import io.gantry.control.aws.ModelCopy;
 import io.gantry.control.aws.RequestContext;
+import io.gantry.control.aws.RequestMembers;
 import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.metric.MetricRecorder;
 import io.gantry.control.aws.policy.ServicePrincipal;
 import io.gantry.control.kernel.resource.Resource;
+import io.gantry.control.services.iam.auth.ServiceRoles;
 import io.gantry.control.services.logs.core.LogStream;
 import io.gantry.control.services.logs.core.LogsState;
 import io.gantry.control.services.logs.pattern.FilterPattern;
@@ -21,7 +23,6 @@ import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.services.cloudwatchlogs.model.DeleteSubscriptionFilterRequest;
@@ -29,6 +30,7 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeSubscription
 import software.amazon.awssdk.services.cloudwatchlogs.model.DescribeSubscriptionFiltersResponse;
 import software.amazon.awssdk.services.cloudwatchlogs.model.PutSubscriptionFilterRequest;
 import software.amazon.awssdk.services.cloudwatchlogs.model.SubscriptionFilter;
+import software.amazon.awssdk.services.lambda.model.GetFunctionConfigurationRequest;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -36,6 +38,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Serves subscription filters, and passes the new events that they match to their functions. */
 public final class SubscriptionFilters {
     private static final int LEVEL = 3;
+    private static final int MAX_ATTEMPTS = 4;
     private static final int MAX_FILTERS_PER_GROUP = 2;
 
     /** Fits an asynchronous invocation even if it does not compress. */
@@ -94,13 +97,24 @@ public final class SubscriptionFilters {
         INVALID.unless(
                 function != null,
                 "Gantry does not support streams: the destination must be a Lambda function.");
-        INVALID.unless(
-                !group.equals("/aws/lambda/" + function),
-                "The log group provided is reserved for the function logs of the destination function.");
+
         // Terraform retries on this wording.
         INVALID.unless(
                 invoke(context, group, Destinations.dryRun(request.destinationArn())),
                 "Could not execute the lambda function. Make sure you have given CloudWatch Logs permission to execute your function.");
+        var destination =
+                context.node()
+                        .calls()
+                        .callBlocking(
+                                new ServiceRoles("logs.amazonaws.com").ofAccount(context.region()),
+                                GetFunctionConfigurationRequest.builder()
+                                        .functionName(request.destinationArn())
+                                        .build(),
+                                SdkPojo.class,
+                                null);
+        INVALID.unless(
+                !group.equals(RequestMembers.text(destination, "LoggingConfig.LogGroup")),
+                "The log group provided is reserved for the function logs of the destination function.");
         var filters = context.resources(SUBSCRIPTION_FILTERS);
         String id = group + ':' + request.filterName();
         var filter =
@@ -129,21 +143,25 @@ public final class SubscriptionFilters {
     /** A policy may name the service with its region, or without. */
     private static boolean invoke(RequestContext context, String group, SdkPojo request) {
         String token = context.node().ids().uuid().toString();
-        return Stream.of("logs", "logs." + context.region().region())
-                .anyMatch(
-                        name ->
-                                context.node()
-                                        .calls()
-                                        .tryAs(
-                                                new ServicePrincipal(
-                                                        name + ".amazonaws.com",
-                                                        context.arn(
-                                                                "logs",
-                                                                "log-group:" + group + ":*"),
-                                                        context.region().account()),
-                                                context.region().region(),
-                                                request,
-                                                token));
+        for (String name : List.of("logs", "logs." + context.region().region())) {
+            var service =
+                    new ServicePrincipal(
+                            name + ".amazonaws.com",
+                            context.arn("logs", "log-group:" + group + ":*"),
+                            context.region().account());
+            int status;
+            int attempts = 0;
+            do {
+                status =
+                        context.node()
+                                .calls()
+                                .statusAs(service, context.region().region(), request, token);
+            } while (status >= 500 && ++attempts < MAX_ATTEMPTS && context.log().pause(500));
+            if (status == 200 || status >= 429) {
+                return status == 200;
+            }
+        }
+        return false;
     }
 
     static void apply(RequestContext context, LogStream stream, List<LogEvent> events) {

@@ -89,14 +89,19 @@ public final class SecretRotations {
                                     new ErrorType("AccessDeniedException")
                                             .unless(
                                                     context.node()
-                                                            .calls()
-                                                            .tryAs(
-                                                                    Rotation.principal(
-                                                                            context.region(), arn),
-                                                                    context.region().region(),
-                                                                    Destinations.dryRun(
-                                                                            next.functionArn()),
-                                                                    "check"),
+                                                                    .calls()
+                                                                    .statusAs(
+                                                                            Rotation.principal(
+                                                                                    context
+                                                                                            .region(),
+                                                                                    arn),
+                                                                            context.region()
+                                                                                    .region(),
+                                                                            Destinations.dryRun(
+                                                                                    next
+                                                                                            .functionArn()),
+                                                                            "check")
+                                                            == 200,
                                                     "Secrets Manager cannot invoke the specified Lambda function. Ensure that the function policy grants access to the principal secretsmanager.amazonaws.com.");
                                     // An unfinished rotation goes on with its version, which the
                                     // database may have already.

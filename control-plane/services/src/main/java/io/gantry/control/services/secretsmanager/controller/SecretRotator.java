@@ -114,7 +114,17 @@ public final class SecretRotator implements RegionLoop.Step {
                             .put("RotationToken", version)
                             .toString();
             steps =
-                    steps.thenCompose(
+                    steps.thenRun(
+                                    () ->
+                                            ErrorType.VALIDATION.unless(
+                                                    row.equals(
+                                                            Rotation.TYPE.find(
+                                                                    node.replica()
+                                                                            .state()
+                                                                            .in(scope.region()),
+                                                                    row.id())),
+                                                    "It was cancelled or changed."))
+                            .thenCompose(
                                     _ ->
                                             node.calls()
                                                     .callAs(
@@ -131,18 +141,35 @@ public final class SecretRotator implements RegionLoop.Step {
                                                             == null,
                                                     "The function failed in " + step + '.'));
         }
-        return steps.handle(
-                (_, failure) -> {
-                    if (failure == null) {
-                        return rotation.completed(node.clock().nowMillis());
-                    }
-                    log.atWarn()
-                            .addKeyValue("secret", row.id())
-                            .addKeyValue(
-                                    "cause",
-                                    NodeCalls.error(failure).awsErrorDetails().errorMessage())
-                            .log("a rotation failed");
-                    return rotation.due(node.clock().nowMillis() + RETRY_MILLIS, version);
-                });
+        return steps.thenCompose(_ -> node.replica().catchUp())
+                .thenRun(
+                        () -> {
+                            var secret =
+                                    SecretsState.SECRETS.find(
+                                            node.replica().state().in(scope.region()),
+                                            rotation.secret());
+                            ErrorType.VALIDATION.unless(
+                                    secret != null
+                                            && version.equals(
+                                                    secret.model()
+                                                            .stages()
+                                                            .get(StoredSecret.CURRENT)),
+                                    "The function has not made the new version AWSCURRENT.");
+                        })
+                .handle(
+                        (_, failure) -> {
+                            if (failure == null) {
+                                return rotation.completed(node.clock().nowMillis());
+                            }
+                            log.atWarn()
+                                    .addKeyValue("secret", row.id())
+                                    .addKeyValue(
+                                            "cause",
+                                            NodeCalls.error(failure)
+                                                    .awsErrorDetails()
+                                                    .errorMessage())
+                                    .log("a rotation failed");
+                            return rotation.due(node.clock().nowMillis() + RETRY_MILLIS, version);
+                        });
     }
 }

@@ -5,6 +5,7 @@ import static io.gantry.control.services.sns.api.SnsRequests.SUBSCRIPTION;
 import static io.gantry.control.services.sns.api.SnsRequests.TOPIC;
 import static io.gantry.control.services.sns.core.SnsState.SUBSCRIPTIONS;
 
+import io.gantry.common.check.Check;
 import io.gantry.common.model.Arn;
 import io.gantry.common.model.IdSource;
 import io.gantry.control.aws.Destinations;
@@ -96,13 +97,11 @@ public record Subscriptions(SnsSettings settings) {
     }
 
     /**
-     * A webhook has no resource policy and confirms nothing, so the caller must be allowed to
-     * invoke it.
+     * Any function may get a webhook, which has no resource policy and confirms nothing, so the
+     * caller must be allowed to invoke it.
      */
-    private List<Permission> invocation(SubscribeRequest request) {
-        return "lambda".equalsIgnoreCase(request.protocol())
-                        && request.endpoint() != null
-                        && settings.functions().apply(request.endpoint()) != null
+    private static List<Permission> invocation(SubscribeRequest request) {
+        return "lambda".equalsIgnoreCase(request.protocol()) && request.endpoint() != null
                 ? List.of(Permission.of("lambda:InvokeFunction", request.endpoint()))
                 : List.of();
     }
@@ -152,6 +151,11 @@ public record Subscriptions(SnsSettings settings) {
         validateEndpoint(protocol, endpoint);
         if (protocol.equals("sqs")) {
             context.requireLevel(3, new ErrorType("InvalidParameter"));
+            Arn queue = Check.present(Arn.parse(endpoint), endpoint);
+            SnsRequests.require(
+                    queue.region().equals(context.region().region())
+                            && context.scope().resolvesAccount(queue.account()),
+                    "Gantry does not deliver to queues of other accounts or regions");
         }
         IdSource ids = context.node().ids();
         String uuid = ids.uuid().toString();

@@ -34,8 +34,11 @@ public final class DeliveryLoop implements RegionLoop.Step {
     private static final Logger log = LoggerFactory.getLogger(DeliveryLoop.class);
     private static final long RETRY_MILLIS = 20_000;
 
-    /** How long a message waits for a queue or for Lambda. */
-    private static final long MAX_AGE_MILLIS = Duration.ofDays(1).toMillis();
+    /**
+     * How long a message waits for a queue or for Lambda. Meanwhile it takes room that all topics
+     * share.
+     */
+    private static final long MAX_AGE_MILLIS = Duration.ofHours(1).toMillis();
 
     private static final int MAX_CALLS_PER_SUBSCRIPTION = 8;
     private static final int MAX_CALLS = 128;
@@ -164,7 +167,8 @@ public final class DeliveryLoop implements RegionLoop.Step {
                         .thenApply(
                                 dead ->
                                         dead.isRetryable()
-                                                        && now - message.atMillis() < MAX_AGE_MILLIS
+                                                        && now - message.atMillis()
+                                                                < 2 * MAX_AGE_MILLIS
                                                 ? now + RETRY_MILLIS
                                                 : 0L);
     }
