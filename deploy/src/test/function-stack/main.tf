@@ -95,7 +95,7 @@ resource "aws_security_group" "function" {
 resource "aws_lambda_function" "store" {
   function_name                  = "store"
   role                           = aws_iam_role.function.arn
-  runtime                        = "nodejs24.x"
+  runtime                        = "nodejs22.x"
   handler                        = "index.handler"
   filename                       = "code.zip"
   source_code_hash               = filebase64sha256("code.zip")

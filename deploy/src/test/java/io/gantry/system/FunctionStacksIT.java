@@ -51,7 +51,7 @@ final class FunctionStacksIT {
     @ValueSource(ints = {5, 6})
     void terraformCreatesChangesAndDestroysThem(int provider, @TempDir Path directory)
             throws Exception {
-        var on = new Functions("ap-northeast-" + (provider - 3), "nodejs", "elasticmq");
+        var on = new Functions("ap-northeast-" + (provider - 3), "nodejs:22", "elasticmq");
         var terraform = new Terraform("../function-stack", provider, on.tools.region, directory);
         for (int revision : List.of(1, 2)) {
             Files.write(

@@ -41,7 +41,7 @@ public final class LogAccess {
     private final Target target;
     private final @Nullable Token call;
     private final boolean stale;
-    private final long deadlineNanos;
+    private volatile long deadlineNanos;
 
     private LogAccess(Target target, @Nullable Token call, boolean stale) {
         this(target, call, stale, target.clock().nanoTime() + target.timeout().toNanos());
@@ -72,6 +72,11 @@ public final class LogAccess {
     public LogAccess part(String name) {
         Token part = call == null ? null : new Token(call.scope() + '/' + name, call.value());
         return new LogAccess(target, part, stale, deadlineNanos);
+    }
+
+    /** Starts the timeout again, after the request has waited for something other than the log. */
+    public void restartTimeout() {
+        deadlineNanos = target.clock().nanoTime() + target.timeout().toNanos();
     }
 
     /** The token that identifies the request across retries, or null. */

@@ -187,6 +187,7 @@ public record TableApi(TableEngine engine) {
                                         .localSecondaryIndexes(request.localSecondaryIndexes())
                                         .build(),
                                 _ -> engineName);
+        context.log().restartTimeout();
         try {
             context.resources(TABLES).create(row);
         } catch (AwsServiceException failure) {
@@ -219,6 +220,7 @@ public record TableApi(TableEngine engine) {
                             .globalSecondaryIndexUpdates(request.globalSecondaryIndexUpdates())
                             .build());
         }
+        context.log().restartTimeout();
         return UpdateTableResponse.builder()
                 .tableDescription(
                         describe(
@@ -252,6 +254,7 @@ public record TableApi(TableEngine engine) {
                                                             .engineName()
                                                             .equals(row.model().engineName()),
                                                     "The table has been deleted.");
+                                    context.log().restartTimeout();
                                     return row.id();
                                 });
         return DeleteTableResponse.builder()

@@ -66,6 +66,7 @@ public record CodeUploads(Authorizer authorizer) {
                             digest);
                 }
             } finally {
+                context.log().restartTimeout();
                 Files.delete(file);
             }
         } catch (ZipException | EOFException malformed) {

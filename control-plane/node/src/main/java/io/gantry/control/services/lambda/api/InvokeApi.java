@@ -143,6 +143,8 @@ public record InvokeApi(Invoker invoker) {
                             } catch (IOException failure) {
                                 throw AwsErrors.unavailable(
                                         "The event was not stored: " + failure.getMessage());
+                            } finally {
+                                context.log().restartTimeout();
                             }
                         });
     }

@@ -10,7 +10,6 @@ import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.AwsErrors;
 import io.gantry.control.aws.NodeContext;
 import io.gantry.control.aws.RequestContext;
-import io.gantry.control.aws.RequestContexts;
 import io.gantry.control.aws.auth.RoleKeys;
 import io.gantry.control.aws.core.Content;
 import io.gantry.control.aws.policy.Permission;
@@ -236,13 +235,9 @@ public final class Environments {
         return idle != null;
     }
 
-    /** An invocation may last longer than its request's time limit for the log. */
     private static void commit(RequestContext context, Command command) {
-        if (new RequestContexts(context.node(), false)
-                        .writing(context.caller(), context.region(), null)
-                        .log()
-                        .commitUnconditionally(command)
-                instanceof Reply.Rejected rejected) {
+        context.log().restartTimeout();
+        if (context.log().commitUnconditionally(command) instanceof Reply.Rejected rejected) {
             throw AwsErrors.unavailable(rejected.message());
         }
     }
