@@ -46,7 +46,7 @@ final class QueueWorkerIT {
         S3Client s3 = on.tools.shared.client(S3Client.builder(), 1, on.tools.region);
         Callable<Integer> processed =
                 () -> s3.listObjectsV2(r -> r.bucket(outputs.path("Bucket").asString())).keyCount();
-        SCALING.value("no task", running::call, count -> count == 0);
+        SCALING.value("no task", running, count -> count == 0);
 
         IntStream.range(0, 1_000)
                 .mapToObj(
@@ -70,12 +70,12 @@ final class QueueWorkerIT {
                                                         .failed())
                                         .isEmpty());
         on.tools.sh("docker kill $1", on.containers("elasticmq").getFirst());
-        SCALING.value("the first results", processed::call, count -> count > 50);
+        SCALING.value("the first results", processed, count -> count > 50);
         on.tools.sh("docker kill $1", on.containers("elasticmq").getFirst());
         assertThat(processed.call()).isLessThan(1_000);
         on.tools.shared.killLeader();
-        SCALING.value("all results", processed::call, count -> count == 1_000);
-        SCALING.value("no task", running::call, count -> count == 0);
+        SCALING.value("all results", processed, count -> count == 1_000);
+        SCALING.value("no task", running, count -> count == 0);
 
         cdk.run("destroy", "--force", app);
         Databases.SLOW.value("no engine", () -> on.containers("elasticmq"), List::isEmpty);

@@ -80,12 +80,14 @@ public final class Statement {
                 && conditions.stream()
                         .allMatch(
                                 condition ->
-                                        lowerCaseAction.startsWith("dynamodb:")
-                                                        && ITEM_KEYS
-                                                                .matcher(condition.key())
-                                                                .matches()
+                                        isOnItems(lowerCaseAction, condition)
                                                 ? !allows
                                                 : condition.holds(request));
+    }
+
+    private static boolean isOnItems(String lowerCaseAction, Condition condition) {
+        return lowerCaseAction.startsWith("dynamodb:")
+                && ITEM_KEYS.matcher(condition.key()).matches();
     }
 
     /**

@@ -106,8 +106,8 @@ public final class Environments {
         return FunctionTasks.all(context.state())
                 .filter(
                         task ->
-                                workers.get(task.worker()) instanceof Worker worker
-                                        && !worker.lost());
+                                Stream.ofNullable(workers.get(task.worker()))
+                                        .anyMatch(worker -> !worker.lost()));
     }
 
     /**
@@ -174,22 +174,25 @@ public final class Environments {
         return reachable(need.context())
                 .filter(each -> !need.isServedBy(each))
                 .collect(Collectors.groupingBy(Task::worker))
-                .entrySet()
+                .values()
                 .stream()
                 .filter(
-                        each ->
-                                workers.get(each.getKey()) instanceof Worker worker
-                                        && worker.free().memoryMib()
-                                                        + each.getValue().stream()
-                                                                .mapToInt(
-                                                                        task ->
-                                                                                task.origin()
-                                                                                        .footprint()
-                                                                                        .resources()
-                                                                                        .memoryMib())
-                                                                .sum()
-                                                >= count * need.revision().config().memorySize())
-                .flatMap(each -> each.getValue().stream());
+                        others -> {
+                            Worker worker = workers.get(others.getFirst().worker());
+                            int freed =
+                                    others.stream()
+                                            .mapToInt(
+                                                    task ->
+                                                            task.origin()
+                                                                    .footprint()
+                                                                    .resources()
+                                                                    .memoryMib())
+                                            .sum();
+                            return worker != null
+                                    && worker.free().memoryMib() + freed
+                                            >= count * need.revision().config().memorySize();
+                        })
+                .flatMap(List::stream);
     }
 
     void release(Task task) {

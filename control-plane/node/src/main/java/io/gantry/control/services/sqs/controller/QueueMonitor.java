@@ -172,7 +172,7 @@ public final class QueueMonitor implements RegionLoop.Step {
                                         name.equals(EngineQueue.COUNTS.getFirst())
                                                 ? name + "Visible"
                                                 : name,
-                                        Long.parseLong(value)));
+                                        Double.parseDouble(value)));
         long depth = counts.values().stream().mapToLong(Long::parseLong).sum();
         QueueRow row = queue.row().model();
         Estimate last =
