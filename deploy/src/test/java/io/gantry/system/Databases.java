@@ -19,6 +19,11 @@ import tools.jackson.databind.json.JsonMapper;
 final class Databases {
     static final Await SLOW = Await.seconds(300).everyMillis(1_000);
     static final String PASSWORD = "it's$a\\pass`1";
+
+    /** Version 1 of the CLI ignores the variable for RDS and SQS in some regions. */
+    private static final String PRELUDE =
+            "aws() { command aws --endpoint-url \"$AWS_ENDPOINT_URL\" \"$@\"; }; export AWS_DEFAULT_OUTPUT=text; ";
+
     private static final Set<String> BUILT = new HashSet<>();
 
     final SharedInstallation shared = SharedInstallation.get();
@@ -50,11 +55,7 @@ final class Databases {
                         region,
                         shared.gantry.directory(),
                         Stream.concat(
-                                        Stream.of(
-                                                "bash",
-                                                "-ec",
-                                                "export AWS_DEFAULT_OUTPUT=text; " + script,
-                                                "sh"),
+                                        Stream.of("bash", "-ec", PRELUDE + script, "sh"),
                                         Stream.of(arguments))
                                 .toArray(String[]::new))
                 .strip();

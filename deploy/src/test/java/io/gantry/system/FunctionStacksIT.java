@@ -75,9 +75,10 @@ final class FunctionStacksIT {
     }
 
     private static void assertEmpty(Functions on) throws Exception {
+        assertThat(on.sqs.listQueues().queueUrls()).isEmpty();
         assertThat(
                         on.tools.sh(
-                                "aws sqs list-queues; aws lambda list-functions; aws lambda list-event-source-mappings; aws dynamodb list-tables"))
+                                "aws lambda list-functions; aws lambda list-event-source-mappings; aws dynamodb list-tables"))
                 .isEmpty();
         Databases.SLOW.until(
                 "no container",
