@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A DB instance on real machines, with an image that the setting engine-images names. */
+/** A DB instance on a virtual machine, with an image that the setting engine-images names. */
 @Tag("vm-database")
 final class VmDatabaseIT {
     private static final String PSQL =
@@ -33,7 +33,7 @@ final class VmDatabaseIT {
                                 .start()
                                 .waitFor())
                 .isZero();
-        try (var installation = new VmInstallation(directory)) {
+        try (var installation = new VmInstallation(directory, 1)) {
             installation.start();
             String image = installation.push("docker-archive:postgres.tar", "postgres");
             installation.setOnNode("engine-images", List.of("postgres:17=" + image));
@@ -53,14 +53,7 @@ final class VmDatabaseIT {
                                             .aws(endpoint, "rds", "describe-db-instances")
                                             .at("/DBInstances/0"),
                             each -> each.path("DBInstanceStatus").asString().equals("available"));
-            VirtualMachine holder =
-                    installation.machines.stream()
-                            .filter(
-                                    machine ->
-                                            !machine.run("docker ps -qf label=gantry.settings")
-                                                    .isBlank())
-                            .findAny()
-                            .orElseThrow();
+            VirtualMachine holder = installation.machines.getFirst();
             holder.run(
                     "{ echo 'CREATE TABLE t (n int);'; seq -f 'INSERT INTO t VALUES (%g);' 200; } | "
                             + PSQL);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -33,11 +34,19 @@ final class VmInstallation implements AutoCloseable {
     String joinCommand;
 
     VmInstallation(Path directory) throws IOException {
+        this(directory, 2);
+    }
+
+    VmInstallation(Path directory, int count) throws IOException {
         lan = new Host(directory, VirtualMachine.GATEWAY);
         lan.limit = VirtualMachine.LIMIT;
         lan.run("ip", "link", "add", BRIDGE, "up", "type", "bridge");
         lan.run("ip", "address", "add", lan.address + "/24", "dev", BRIDGE);
-        machines = List.of(new VirtualMachine(lan, BRIDGE, 1), new VirtualMachine(lan, BRIDGE, 2));
+        var created = new ArrayList<VirtualMachine>();
+        for (int number = 1; number <= count; number++) {
+            created.add(new VirtualMachine(lan, BRIDGE, number));
+        }
+        machines = List.copyOf(created);
     }
 
     void start() throws IOException {

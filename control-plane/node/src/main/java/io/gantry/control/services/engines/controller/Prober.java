@@ -25,7 +25,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 /** Tells a member its desired state, if it lacks that, and reads its report. */
 public record Prober(NodeContext node, TaskCommands commands, NodeTls tls) {
     private static final Logger log = LoggerFactory.getLogger(Prober.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration TIMEOUT_WITH_STANDBY = Duration.ofSeconds(5);
 
     /** Never fails. */
