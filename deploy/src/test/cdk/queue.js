@@ -26,7 +26,7 @@ async function work() {
 const stack = new Stack(new App(), 'Queue');
 const bucket = new s3.Bucket(stack, 'Results', { removalPolicy: RemovalPolicy.DESTROY, autoDeleteObjects: true });
 const worker = new patterns.QueueProcessingFargateService(stack, 'Worker', {
-  image: ecs.ContainerImage.fromRegistry('gantry.invalid/nodejs:24'),
+  image: ecs.ContainerImage.fromRegistry('gantry-test-worker'),
   command: ['node', '-e', `(${work})()`],
   environment: { BUCKET: bucket.bucketName },
   minScalingCapacity: 0,

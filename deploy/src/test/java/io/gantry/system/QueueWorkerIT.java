@@ -28,6 +28,7 @@ final class QueueWorkerIT {
     void aWorkerScalesFromZeroAndBackAndMissesNoMessage(@TempDir Path directory) throws Exception {
         var on = new Functions("eu-south-1", "elasticmq", "nodejs");
         var cdk = new Cdk(on.tools.region, directory);
+        on.tools.sh("docker tag gantry.invalid/nodejs:24 gantry-test-worker");
         String app = "--app=node queue.js";
         cdk.run("bootstrap", app);
         JsonNode outputs = cdk.deploy(app);

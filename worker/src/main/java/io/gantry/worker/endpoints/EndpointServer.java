@@ -3,6 +3,7 @@ package io.gantry.worker.endpoints;
 import io.gantry.common.acs.AcsContainer;
 import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.AwsEndpoints;
+import io.gantry.common.model.Arn;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
 import io.gantry.worker.core.ContainerKey;
@@ -225,7 +226,10 @@ public final class EndpointServer implements AutoCloseable {
             }
         }
         if (!choosesRegion(key, task)) {
-            REGION.forEach(name -> environment.put(name, parts.region()));
+            // A worker of the Fargate pool runs the tasks of all regions.
+            Arn arn = Arn.parse(task.arn());
+            REGION.forEach(
+                    name -> environment.put(name, arn == null ? parts.region() : arn.region()));
         }
         return environment;
     }

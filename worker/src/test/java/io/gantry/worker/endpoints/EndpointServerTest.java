@@ -467,4 +467,12 @@ class EndpointServerTest {
         assertThat(environment(server, Map.of("AWS_REGION", "eu-west-1")))
                 .doesNotContainKeys("AWS_REGION", "AWS_DEFAULT_REGION");
     }
+
+    @Test
+    void aTaskOfAnotherRegionIsToldItsOwn() {
+        var task =
+                AcsTask.run("arn:aws:ecs:eu-south-1:000000000000:task/c/1", "webapp", "7").build();
+        assertThat(server.environment(new ContainerKey(task.arn(), "web"), task, "127.0.0.1"))
+                .containsEntry("AWS_REGION", "eu-south-1");
+    }
 }
