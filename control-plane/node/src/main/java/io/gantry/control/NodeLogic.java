@@ -17,7 +17,7 @@ import io.gantry.control.kernel.state.Policy;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.EcsModule;
-import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package io.gantry.control;
 
 import com.sun.net.httpserver.HttpServer;
 import io.gantry.common.http.CaBundle;
-import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.client.EngineSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -33,7 +33,7 @@ import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.SessionApi;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.HookTargets;
-import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -32,7 +32,7 @@ import io.gantry.control.services.cloudformation.deployment.StackCalls;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.controller.HookTargets;
-import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import io.gantry.launcher.text.Patience;
 import java.time.Duration;

@@ -20,7 +20,7 @@ import io.gantry.control.live.LiveStore;
 import io.gantry.control.services.ecs.EcsModule;
 import io.gantry.control.services.ecs.api.common.Endpoints;
 import io.gantry.control.services.ecs.core.state.ClusterState;
-import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.sts.oidc.DocumentFetcher;
 import io.gantry.simulator.log.Group;
 import io.gantry.simulator.log.LogDisk;

@@ -11,7 +11,7 @@ import io.gantry.control.machines.MachinesConfig;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.core.gate.Throttling;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
-import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.client.EngineSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.gantry.control.config;
 
 import io.gantry.common.config.Settings;
 import io.gantry.common.http.CaBundle;
+import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.engines.core.Engine;
-import io.gantry.control.services.engines.core.EngineSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;

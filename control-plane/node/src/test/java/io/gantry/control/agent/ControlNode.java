@@ -14,7 +14,7 @@ import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.machines.MachinesConfig;
 import io.gantry.control.services.applicationautoscaling.core.decision.Timing;
 import io.gantry.control.services.ecs.core.gate.Throttling;
-import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.client.EngineSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,5 +1,6 @@
 package io.gantry.control.aws;
 
+import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.Identity;
 import io.gantry.common.wire.KeyOwner;
@@ -16,6 +17,7 @@ import software.amazon.awssdk.core.SdkPojo;
 /** The calls that services make on a user's behalf: to this node's operations, and to webhooks. */
 public final class NodeCalls {
     private static final String USER_AGENT = "gantry";
+    private static final String SOURCE_HEADER = "x-gantry-source-arn";
     private static final String STARTING = "The node is starting.";
 
     private record Binding(Dispatcher dispatcher, Executor executor, WebhookClient webhooks) {}
@@ -75,6 +77,16 @@ public final class NodeCalls {
         }
     }
 
+    /** The service that makes such a call; null for any other caller. */
+    public static @Nullable ServicePrincipal serviceOf(Caller caller) {
+        var owner = caller.identity().owner();
+        String name = caller.identity().accessKey();
+        String source = name.endsWith(".amazonaws.com") ? caller.header(SOURCE_HEADER) : null;
+        return source == null || owner == null
+                ? null
+                : new ServicePrincipal(name, source, owner.account());
+    }
+
     private SdkPojo blockingAs(
             ServicePrincipal service, String region, SdkPojo request, String token) {
         return dispatcher()
@@ -87,7 +99,7 @@ public final class NodeCalls {
                                 USER_AGENT,
                                 CallTokens.INVOCATION,
                                 token,
-                                ServicePrincipal.SOURCE_HEADER,
+                                SOURCE_HEADER,
                                 service.sourceArn()));
     }
 

@@ -11,7 +11,7 @@ import io.gantry.control.services.dynamodb.api.TableApi;
 import io.gantry.control.services.dynamodb.api.TableEngine;
 import io.gantry.control.services.dynamodb.core.DynamoDbState;
 import io.gantry.control.services.engines.client.EngineClient;
-import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.client.EngineSettings;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.aws.api.ServiceModule;
 import io.gantry.control.kernel.leader.Controller;
 import io.gantry.control.services.ecs.stream.TaskCommands;
-import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.sqs.api.MessageApi;
 import io.gantry.control.services.sqs.api.QueueApi;
 import io.gantry.control.services.sqs.controller.QueueMonitor;

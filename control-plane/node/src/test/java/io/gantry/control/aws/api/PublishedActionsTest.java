@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
 
 /**
  * Compares the declarations with AWS's Service Authorization Reference. After adding an operation,
@@ -98,6 +99,7 @@ final class PublishedActionsTest {
                         "codedeploy:StopDeployment",
                         "elasticfilesystem:CreateFileSystem",
                         "kms:CreateKey",
+                        "lambda:CreateEventSourceMapping",
                         "resource-groups:CreateGroup",
                         "logs:DescribeLogGroups",
                         "servicediscovery:CreateHttpNamespace",
@@ -148,6 +150,18 @@ final class PublishedActionsTest {
         // Functions that derive no resource from an empty request get these members.
         String service = "arn:aws:ecs:us-east-1:123456789012:service/c/s";
         var members = new HashMap<String, Object>(Map.of("Resources", "vpc-1"));
+        if (operation.action().startsWith("dynamodb:")) {
+            var table = Map.of("TableName", "t");
+            members.putAll(table);
+            members.put("TransactItems", List.of(Map.of("Get", table, "Put", table)));
+            members.put(
+                    "RequestItems",
+                    Map.of(
+                            "t",
+                            operation.name().equals("BatchGetItem")
+                                    ? KeysAndAttributes.builder().build()
+                                    : List.of()));
+        }
         if (operation.action().startsWith("ecs:")) {
             members.put("resourceArn", service);
             Stream.of(

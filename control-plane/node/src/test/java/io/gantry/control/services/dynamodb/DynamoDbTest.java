@@ -12,7 +12,7 @@ import io.gantry.control.aws.policy.PolicyEvaluator;
 import io.gantry.control.aws.policy.PolicySet;
 import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.autoscaling.controller.MachineProvider;
-import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.client.EngineSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;

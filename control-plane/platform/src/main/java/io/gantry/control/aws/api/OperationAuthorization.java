@@ -5,6 +5,7 @@ import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.AwsErrors;
+import io.gantry.control.aws.NodeCalls;
 import io.gantry.control.aws.Scope;
 import io.gantry.control.aws.auth.Callers;
 import io.gantry.control.aws.policy.Permission;
@@ -20,7 +21,7 @@ public record OperationAuthorization(Authorizer authorizer, ApiCatalog catalog)
     @Override
     public void check(Caller caller, String service, String name, SdkPojo request) {
         Operation<?> operation = catalog.operationOf(request);
-        ServicePrincipal principal = ServicePrincipal.of(caller);
+        ServicePrincipal principal = NodeCalls.serviceOf(caller);
         if (principal != null) {
             requireGrant(principal, caller, operation, request);
             return;

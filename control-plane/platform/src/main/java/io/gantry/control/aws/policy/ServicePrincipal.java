@@ -1,10 +1,8 @@
 package io.gantry.control.aws.policy;
 
-import io.gantry.common.wire.Caller;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A service that acts under its own name, which only the policy of a resource can allow.
@@ -13,18 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param sourceArn the resource of {@code account} that it acts for
  */
 public record ServicePrincipal(String name, String sourceArn, String account) {
-    /** Carries the source of a call in process. */
-    public static final String SOURCE_HEADER = "x-gantry-source-arn";
-
-    /** Null for any other caller. */
-    public static @Nullable ServicePrincipal of(Caller caller) {
-        var owner = caller.identity().owner();
-        String name = caller.identity().accessKey();
-        String source = name.endsWith(".amazonaws.com") ? caller.header(SOURCE_HEADER) : null;
-        return source == null || owner == null
-                ? null
-                : new ServicePrincipal(name, source, owner.account());
-    }
 
     /** Evaluates the texts of resource policies together. A malformed one allows nothing. */
     public boolean isAllowed(Stream<String> policies, Permission needed) {

@@ -61,6 +61,7 @@ final class FunctionType {
         return ResourceHandler.of(CustomTypes.FUNCTION)
                 .allProperties()
                 .optional("Code", "Role")
+                .attributes("Arn")
                 .tags("Tags")
                 .withoutEffect(
                         "RecursiveLoop",

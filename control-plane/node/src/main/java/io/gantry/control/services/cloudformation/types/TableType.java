@@ -43,6 +43,7 @@ final class TableType {
         return ResourceHandler.of("AWS::DynamoDB::Table")
                 .name("TableName", 255)
                 .tags("Tags")
+                .attributes("Arn")
                 .model(CreateTableRequest::builder)
                 .properties(TTL, "PointInTimeRecoverySpecification")
                 .unsupported("StreamSpecification", "ResourcePolicy")

@@ -6,7 +6,6 @@ import io.gantry.control.aws.ErrorType;
 import io.gantry.control.aws.JsonForm;
 import io.gantry.control.aws.RequestContext;
 import io.gantry.control.aws.api.SdkModels;
-import io.gantry.control.services.dynamodb.core.TableNames;
 import io.gantry.control.services.engines.client.EngineClient;
 import io.gantry.control.services.engines.client.EngineReply;
 import java.io.IOException;

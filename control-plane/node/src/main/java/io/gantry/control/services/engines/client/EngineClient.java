@@ -3,7 +3,6 @@ package io.gantry.control.services.engines.client;
 import io.gantry.common.http.LateHttpClient;
 import io.gantry.common.stream.CallFrame;
 import io.gantry.common.wire.SigV4Signer;
-import io.gantry.control.services.engines.core.EngineSettings;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

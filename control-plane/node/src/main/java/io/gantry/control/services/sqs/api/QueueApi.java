@@ -46,6 +46,7 @@ import software.amazon.awssdk.services.sqs.model.SetQueueAttributesRequest;
 import software.amazon.awssdk.services.sqs.model.TagQueueRequest;
 import software.amazon.awssdk.services.sqs.model.UntagQueueRequest;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Serves queues. A URL names its queue by its path alone. */
 public record QueueApi(QueueEngine engine) {
@@ -235,7 +236,12 @@ public record QueueApi(QueueEngine engine) {
         INVALID.unless(
                 target.model().isFifo() == row.model().isFifo() && !target.id().equals(row.id()),
                 invalid + "The dead-letter queue must be another queue of the same type.");
-        JsonNode allowed = target.model().document("RedriveAllowPolicy");
+        JsonNode allowed =
+                JsonMapper.shared()
+                        .readTree(
+                                target.model()
+                                        .attributes()
+                                        .getOrDefault("RedriveAllowPolicy", "{}"));
         String permission = allowed.path("redrivePermission").asString("allowAll");
         INVALID.unless(
                 permission.equals("allowAll")

@@ -2,9 +2,9 @@ package io.gantry.control.services.sqs.core;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import java.util.regex.Pattern;
 
 /**
  * A queue.
@@ -16,6 +16,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public record QueueRow(
         String engineName, Map<String, String> attributes, long modifiedAtMillis, boolean full) {
+    /** The normalized form of a RedrivePolicy. */
+    private static final Pattern REDRIVE =
+            Pattern.compile("\"(arn:[^\"]+)\",\"maxReceiveCount\":(\\d+)");
+
     public QueueRow {
         attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
     }
@@ -28,14 +32,20 @@ public record QueueRow(
         return attributes.containsKey("FifoQueue");
     }
 
-    /** Missing if the attribute is not set. */
-    public JsonNode document(String attribute) {
-        return JsonMapper.shared().readTree(attributes.getOrDefault(attribute, ""));
-    }
-
     /** Empty if it has no dead-letter queue. */
     public String deadLetterArn() {
-        return document("RedrivePolicy").path("deadLetterTargetArn").asString("");
+        return redrive(1).orElse("");
+    }
+
+    public int maxReceiveCount() {
+        return redrive(2).map(Integer::valueOf).orElse(Integer.MAX_VALUE);
+    }
+
+    private Optional<String> redrive(int group) {
+        return REDRIVE.matcher(attributes.getOrDefault("RedrivePolicy", ""))
+                .results()
+                .findFirst()
+                .map(match -> match.group(group));
     }
 
     public long retentionMillis() {

@@ -1,4 +1,4 @@
-/** The rows of queues, and the rules of their attributes and messages; pure. */
+/** The rows of queues, and the estimate of their backlog; pure. */
 @NullMarked
 package io.gantry.control.services.sqs.core;
 

@@ -8,7 +8,6 @@ import io.gantry.control.aws.metric.Statistics;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.engines.client.EngineReply;
-import io.gantry.control.services.sqs.core.Messages;
 import io.gantry.control.services.sqs.core.QueueRow;
 import io.gantry.control.services.sqs.core.SqsState;
 import java.util.HashMap;

@@ -11,7 +11,7 @@ import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.stream.TaskCommands;
 import io.gantry.control.services.engines.client.EngineClient;
 import io.gantry.control.services.engines.client.EngineReply;
-import io.gantry.control.services.engines.core.EngineSettings;
+import io.gantry.control.services.engines.client.EngineSettings;
 import io.gantry.control.services.engines.core.Member;
 import io.gantry.control.services.sqs.core.QueueRow;
 import java.io.IOException;

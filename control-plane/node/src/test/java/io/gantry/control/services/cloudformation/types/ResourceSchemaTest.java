@@ -148,7 +148,7 @@ class ResourceSchemaTest {
                 NatGateway.RouteTableId Subnet.BlockPublicAccessStates Subnet.OutpostArn
                 VPCCidrBlock.IpSource VPCCidrBlock.Ipv6AddressAttribute EventBus.Policy WaitCondition.Data Instance.State SubnetCidrBlock.IpSource SubnetCidrBlock.Ipv6AddressAttribute VPCPeeringConnection.MultipathResilienceStatus
                 ExpressGatewayService.ActiveConfigurations ExpressGatewayService.ECSManagedResourceArns
-                ExpressGatewayService.Status Function.SnapStartResponse
+                ExpressGatewayService.Status Function.SnapStartResponse Table.StreamArn
                 DeliverySource.Status DeliverySource.StatusReason
                 CacheCluster.ConfigurationEndpoint CacheCluster.RedisEndpoint ReplicationGroup.ConfigurationEndPoint
                 ReplicationGroup.EffectiveDurability ReplicationGroup.PrimaryEndPoint ReplicationGroup.ReadEndPoint

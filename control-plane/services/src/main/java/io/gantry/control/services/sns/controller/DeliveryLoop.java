@@ -161,9 +161,9 @@ public final class DeliveryLoop implements RegionLoop.Step {
                             now,
                             Statistics.of(1));
         }
-        return delivered || message.confirmation() || subscription.deadLetterQueue().isEmpty()
+        return delivered || message.confirmation() || sender.deadLetterQueue().isEmpty()
                 ? CompletableFuture.completedFuture(0L)
-                : sender.toQueue(subscription.deadLetterQueue())
+                : sender.toQueue(sender.deadLetterQueue())
                         .thenApply(
                                 dead ->
                                         dead.isRetryable()

@@ -6,6 +6,7 @@ import io.gantry.control.aws.RegionLoop;
 import io.gantry.control.aws.policy.ServicePrincipal;
 import io.gantry.control.services.sns.core.Envelope;
 import io.gantry.control.services.sns.core.Message;
+import io.gantry.control.services.sns.core.SnsJson;
 import io.gantry.control.services.sns.core.SubscriptionRow;
 import java.net.URI;
 import java.time.Duration;
@@ -46,6 +47,13 @@ record Sender(
         return subscription.isHttp()
                 ? URI.create(subscription.endpoint())
                 : settings.functions().apply(subscription.endpoint());
+    }
+
+    /** Empty if it has none. */
+    String deadLetterQueue() {
+        return SnsJson.orMissing(subscription.attributes().getOrDefault("RedrivePolicy", "{}"))
+                .path("deadLetterTargetArn")
+                .asString("");
     }
 
     CompletableFuture<Outcome> send() {

@@ -37,13 +37,6 @@ public record SubscriptionRow(
         return protocol.equals("lambda");
     }
 
-    /** Empty if it has none. */
-    public String deadLetterQueue() {
-        return SnsJson.orMissing(attributes.getOrDefault("RedrivePolicy", "{}"))
-                .path("deadLetterTargetArn")
-                .asString("");
-    }
-
     public boolean isRaw() {
         return Boolean.parseBoolean(attributes.get("RawMessageDelivery"));
     }

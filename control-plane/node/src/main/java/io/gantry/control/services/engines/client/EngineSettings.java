@@ -1,6 +1,7 @@
-package io.gantry.control.services.engines.core;
+package io.gantry.control.services.engines.client;
 
 import io.gantry.common.http.CaBundle;
+import io.gantry.control.services.engines.core.Engine;
 import java.net.URI;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.gantry.control.services.dynamodb.core;
+package io.gantry.control.services.dynamodb.api;
 
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -7,7 +7,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Replaces the names of tables in the JSON of requests and responses, and never within an item. */
-public final class TableNames {
+final class TableNames {
     private static final List<String> KEYED_BY_TABLE =
             List.of(
                     "RequestItems",
@@ -19,7 +19,7 @@ public final class TableNames {
     private TableNames() {}
 
     /** Takes whether the operation can have several tables. */
-    public static void replace(ObjectNode json, boolean several, UnaryOperator<String> rename) {
+    static void replace(ObjectNode json, boolean several, UnaryOperator<String> rename) {
         JsonNode consumed = json.path("ConsumedCapacity");
         Stream.of(
                         Stream.of(json, json.path("Table"), json.path("TableDescription")),

@@ -1,9 +1,10 @@
-package io.gantry.control.services.sqs.core;
+package io.gantry.control.services.sqs.engine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.wire.Hash;
+import io.gantry.control.services.sqs.core.QueueRow;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -122,7 +123,7 @@ public final class Messages {
     public static boolean isExhausted(QueueRow queue, Message message) {
         return Integer.parseInt(
                         message.attributesAsStrings().getOrDefault("ApproximateReceiveCount", "1"))
-                > queue.document("RedrivePolicy").path("maxReceiveCount").asInt(Integer.MAX_VALUE);
+                > queue.maxReceiveCount();
     }
 
     /** The message with only the attributes that a receiver names. */
