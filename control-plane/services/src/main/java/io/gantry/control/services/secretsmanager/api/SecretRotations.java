@@ -86,23 +86,7 @@ public final class SecretRotations {
                                     long scheduled =
                                             INVALID.parsing(
                                                     "RotationRules: ", () -> next.next(now));
-                                    new ErrorType("AccessDeniedException")
-                                            .unless(
-                                                    context.node()
-                                                                    .calls()
-                                                                    .statusAs(
-                                                                            Rotation.principal(
-                                                                                    context
-                                                                                            .region(),
-                                                                                    arn),
-                                                                            context.region()
-                                                                                    .region(),
-                                                                            Destinations.dryRun(
-                                                                                    next
-                                                                                            .functionArn()),
-                                                                            "check")
-                                                            == 200,
-                                                    "Secrets Manager cannot invoke the specified Lambda function. Ensure that the function policy grants access to the principal secretsmanager.amazonaws.com.");
+                                    requireInvocable(context, arn, next.functionArn());
                                     // An unfinished rotation goes on with its version, which the
                                     // database may have already.
                                     String version =
@@ -125,6 +109,20 @@ public final class SecretRotations {
                 .name(secret.id())
                 .versionId(stored.model().pendingVersion())
                 .build();
+    }
+
+    private static void requireInvocable(RequestContext context, String arn, String function) {
+        new ErrorType("AccessDeniedException")
+                .unless(
+                        context.node()
+                                        .calls()
+                                        .statusAs(
+                                                Rotation.principal(context.region(), arn),
+                                                context.region().region(),
+                                                Destinations.dryRun(function),
+                                                "check")
+                                == 200,
+                        "Secrets Manager cannot invoke the specified Lambda function. Ensure that the function policy grants access to the principal secretsmanager.amazonaws.com.");
     }
 
     private static SdkPojo cancel(RequestContext context, CancelRotateSecretRequest request) {
