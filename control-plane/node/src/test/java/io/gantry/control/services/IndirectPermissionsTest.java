@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
-import java.util.Map;
+import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.autoscaling.model.CreateAutoScalingGroupRequest;
 import software.amazon.awssdk.services.autoscaling.model.LaunchTemplateOverrides;
@@ -86,42 +88,36 @@ class IndirectPermissionsTest {
                 .isEqualTo(2);
     }
 
-    /** This node has no functions, so a call that is authorized fails validation. */
     @Test
     void aFunctionAsTargetOrSubscriberNeedsInvokeFunction() {
         node.client(EventBridgeClient.builder())
                 .putRule(r -> r.name("r").scheduleExpression("rate(1 day)"));
         String topic = node.client(SnsClient.builder()).createTopic(r -> r.name("t")).topicArn();
-        Map.of(
-                        user("weak", "events:*", "sns:*"),
-                        "lambda:InvokeFunction",
-                        user("strong", "events:*", "sns:*", "lambda:InvokeFunction"),
-                        "setting")
-                .forEach(
-                        (key, message) -> {
-                            var events =
-                                    node.client(EventBridgeClient.builder(), TestNode.REGION, key);
-                            var sns = node.client(SnsClient.builder(), TestNode.REGION, key);
-                            assertThatThrownBy(
-                                            () ->
-                                                    events.putTargets(
-                                                            r ->
-                                                                    r.rule("r")
-                                                                            .targets(
-                                                                                    Target.builder()
-                                                                                            .id("f")
-                                                                                            .arn(
-                                                                                                    FUNCTION)
-                                                                                            .build())))
-                                    .hasMessageContaining(message);
-                            assertThatThrownBy(
-                                            () ->
-                                                    sns.subscribe(
-                                                            r ->
-                                                                    r.topicArn(topic)
-                                                                            .protocol("lambda")
-                                                                            .endpoint(FUNCTION)))
-                                    .hasMessageContaining(message);
-                        });
+        var weak = user("weak", "events:*", "sns:*");
+        var strong = user("strong", "events:*", "sns:*", "lambda:InvokeFunction");
+        List<Consumer<AwsCredentials>> calls =
+                List.of(
+                        key ->
+                                node.client(EventBridgeClient.builder(), TestNode.REGION, key)
+                                        .putTargets(
+                                                r ->
+                                                        r.rule("r")
+                                                                .targets(
+                                                                        Target.builder()
+                                                                                .id("f")
+                                                                                .arn(FUNCTION)
+                                                                                .build())),
+                        key ->
+                                node.client(SnsClient.builder(), TestNode.REGION, key)
+                                        .subscribe(
+                                                r ->
+                                                        r.topicArn(topic)
+                                                                .protocol("lambda")
+                                                                .endpoint(FUNCTION)));
+        for (var call : calls) {
+            assertThatThrownBy(() -> call.accept(weak))
+                    .hasMessageContaining("lambda:InvokeFunction");
+            call.accept(strong);
+        }
     }
 }

@@ -163,7 +163,7 @@ final class EbsBackupsTest extends BackupFixture {
     void rejectsResourcesThatItCannotBackUp() {
         fails(
                 "InvalidParameterValueException",
-                "EBS volumes, EFS file systems and DB instances",
+                "EBS volumes, EFS file systems, DB instances and DynamoDB tables",
                 () -> startBackup("arn:aws:s3:::bucket"));
         fails(
                 "ResourceNotFoundException",
