@@ -114,7 +114,7 @@ record AwsClient(Api api) {
         signed.forEach(request::header);
         HttpResponse<String> response =
                 HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() != 200) {
+        if (response.statusCode() / 100 != 2) {
             throw new IOException("HTTP " + response.statusCode() + ": " + response.body());
         }
         return response.body();

@@ -178,6 +178,7 @@ final class FunctionBench implements Callable<Integer> {
                 () -> {
                     Check.present(polls.poll(1, TimeUnit.MINUTES), "the runtime's poll")
                             .response()
+                            .putHeader("Content-Type", "application/json")
                             .putHeader("Lambda-Runtime-Aws-Request-Id", "1")
                             .putHeader("Lambda-Runtime-Invoked-Function-Arn", "f")
                             .putHeader(

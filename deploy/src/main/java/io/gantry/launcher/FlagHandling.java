@@ -13,7 +13,7 @@ final class FlagHandling {
                     "gantry ((audit|console|transfer-leadership|backup create|snapshot save|chaos watchdog"
                             + "|(keys|members|tls|token) \\S+|workers (keys|revoke)|faults (list|remove)) --cluster"
                             + "|bench (failover|metrics) --runs"
-                            + "|bench (placement|footprint|failover|start|logs|metrics|registry|snapshot|stack|autoscale) --seconds)");
+                            + "|bench (placement|footprint|failover|start|logs|metrics|registry|snapshot|stack|autoscale|function) --seconds)");
 
     private FlagHandling() {}
 

@@ -88,6 +88,24 @@ class EveryOperationTest {
                     "logs:PutDeliverySource",
                     "elasticloadbalancing:AllowVendedLogDeliveryForResource");
 
+    /** The operations whose action has another name on AWS. */
+    private static final Map<String, String> ACTIONS =
+            Map.of(
+                    "ReEncrypt",
+                    "ReEncryptFrom",
+                    "Invoke",
+                    "InvokeFunction",
+                    "SendMessageBatch",
+                    "SendMessage",
+                    "DeleteMessageBatch",
+                    "DeleteMessage",
+                    "ChangeMessageVisibilityBatch",
+                    "ChangeMessageVisibility",
+                    "TransactGetItems",
+                    "GetItem",
+                    "TransactWriteItems",
+                    "PutItem");
+
     private final TestNode node = new TestNode();
 
     private Map<String, AwsClient> clients(AwsCredentials key) {
@@ -223,7 +241,7 @@ class EveryOperationTest {
                                                 .replace("monitoring", "cloudwatch")
                                                 .replace("tagging", "tag")
                                         + ':'
-                                        + name.replace("ReEncrypt", "ReEncryptFrom"),
+                                        + ACTIONS.getOrDefault(name, name),
                                 method.getParameterTypes()[0],
                                 request -> method.invoke(client, request)));
             }

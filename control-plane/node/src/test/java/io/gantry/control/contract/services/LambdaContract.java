@@ -42,21 +42,40 @@ final class LambdaContract extends ServiceContract<LambdaClient> {
 
     LambdaContract() {
         super("lambda", LambdaClient.class);
+        // The first variables create the installation's key for fields, in the home region.
+        Consumer<LambdaClient> key =
+                c ->
+                        c.createFunction(
+                                TestFunctions.function("first", functionRole())
+                                        .andThen(
+                                                r ->
+                                                        r.environment(
+                                                                e ->
+                                                                        e.variables(
+                                                                                Map.of(
+                                                                                        "A",
+                                                                                        "b")))));
         write(
-                        c ->
-                                c.createFunction(
-                                        TestFunctions.function("new", functionRole())
-                                                .andThen(
-                                                        r ->
-                                                                r.tags(Map.of("team", "blue"))
-                                                                        .environment(
-                                                                                e ->
-                                                                                        e.variables(
-                                                                                                Map
-                                                                                                        .of(
-                                                                                                                "KEY",
-                                                                                                                secret(
-                                                                                                                        "the variable")))))))
+                        after(
+                                key,
+                                c ->
+                                        c.createFunction(
+                                                TestFunctions.function("new", functionRole())
+                                                        .andThen(
+                                                                r ->
+                                                                        r.tags(
+                                                                                        Map.of(
+                                                                                                "team",
+                                                                                                "blue"))
+                                                                                .environment(
+                                                                                        e ->
+                                                                                                e
+                                                                                                        .variables(
+                                                                                                                Map
+                                                                                                                        .of(
+                                                                                                                                "KEY",
+                                                                                                                                secret(
+                                                                                                                                        "the variable"))))))))
                 .creates(function, arn("function:new"))
                 .needs("iam:PassRole", this::functionRole);
         write(
