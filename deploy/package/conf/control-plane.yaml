@@ -65,14 +65,14 @@ data-dir: /var/lib/gantry/control-plane
 # MiB for each engine of SQS, or an ElasticMQ that you run. The same on all nodes.
 #sqs-memory: 1024
 #sqs-engine: https://queues.example.com:9324
-#sqs-ca-file: /etc/gantry/queues-ca.pem
+#sqs-ca-file: /etc/ssl/certs/ca-certificates.crt
 
 # The engine of DynamoDB, which you run. The same on all nodes.
 #dynamodb-engine: https://tables.example.com:8000
 #dynamodb-region: us-east-1
 #dynamodb-access-key-id: KEY
 #dynamodb-secret-access-key: SECRET
-#dynamodb-ca-file: /etc/gantry/tables-ca.pem
+#dynamodb-ca-file: /etc/ssl/certs/ca-certificates.crt
 
 # Stacks do not create resources of these types. The same on all nodes.
 #skipped-resource-types: ["AWS::CloudFront::*", "AWS::WAFv2::*"]
