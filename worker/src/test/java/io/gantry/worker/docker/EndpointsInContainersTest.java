@@ -288,7 +288,7 @@ final class EndpointsInContainersTest {
                 .contains(
                         "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI=/v2/credentials/"
                                 + ROLE.credentialsId())
-                .contains("AWS_REGION=eu-central-1", "AWS_DEFAULT_REGION=eu-central-1");
+                .contains("AWS_REGION=us-east-1", "AWS_DEFAULT_REGION=us-east-1");
         JsonNode container = answer(output, "container");
         assertThat(container.path("DockerId").asString()).isEqualTo(id());
         assertThat(container.path("Networks").path(0).path("NetworkMode").asString())
