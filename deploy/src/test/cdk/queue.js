@@ -14,7 +14,7 @@ async function work() {
       const { Messages = [] } = await queues.receiveMessage({ QueueUrl, WaitTimeSeconds: 20 });
       for (const { Body, ReceiptHandle } of Messages) {
         await objects.putObject({ Bucket: process.env.BUCKET, Key: Body, Body });
-        await new Promise((resolve) => setTimeout(resolve, 100));
+        await require('node:timers/promises').setTimeout(100);
         await queues.deleteMessage({ QueueUrl, ReceiptHandle });
       }
     } catch (error) {
