@@ -3,6 +3,7 @@ package io.gantry.control.aws;
 import io.gantry.common.check.Check;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.aws.core.EncryptedValues.Value;
+import io.gantry.control.aws.core.VersionHistory;
 import io.gantry.control.aws.crypto.EncryptionKey;
 import io.gantry.control.aws.crypto.KeyUnavailableException;
 import io.gantry.control.kernel.resource.Resource;
@@ -14,6 +15,7 @@ import io.gantry.control.kernel.state.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +61,10 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
                 });
     }
 
-    /** The same where the values depend on the current resource. */
+    /**
+     * The same where the values depend on the current resource. If a version is added to a {@link
+     * VersionHistory}, the result may lack the others.
+     */
     public Resource<M> put(Supplier<Change<M>> next) {
         Reply earlier = context.earlierReply();
         if (earlier != null) {
@@ -88,6 +93,19 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
         throw AwsErrors.unavailable("The resource is changing too often. Please try again.");
     }
 
+    /**
+     * As {@link #put(Supplier)}, but without a read barrier while this node's row is current; see
+     * {@link Resources#tryUpdate}.
+     *
+     * @param next derives the change from the current resource, or from null if there is none
+     */
+    public Resource<M> put(String id, Function<@Nullable Resource<M>, Change<M>> next) {
+        Resources<M> resources = context.resources(type);
+        Resource<M> updated =
+                resources.tryUpdate(id, (state, row) -> write(state, next.apply(row)));
+        return updated != null ? updated : put(() -> next.apply(resources.find(id)));
+    }
+
     /** The command that stores a change which was derived from a state. */
     public Command write(View state, Change<M> change) {
         Resource<M> row = change.row();
@@ -96,6 +114,15 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
                 .forEach(
                         (version, value) ->
                                 added.addAll(newValue(state, valueId(row, version), value)));
+        Resource<M> old = type.find(state, row.id());
+        if (old != null
+                && old.version() == row.version()
+                && state.level() >= VersionHistory.LEVEL) {
+            Command append = VersionHistory.Append.between(old, row, added);
+            if (append != null) {
+                return append;
+            }
+        }
         return Command.Atomic.of(
                 List.of(
                         new EncryptedValues.UpdateValues(

@@ -55,6 +55,15 @@ public final class RequestContext {
         return state;
     }
 
+    boolean isCaughtUp() {
+        return caughtUp;
+    }
+
+    /** Once this node has applied a command of the request, it has applied all earlier writes. */
+    void markCaughtUp() {
+        caughtUp = true;
+    }
+
     /** Where names resolve in the {@linkplain #state current state}. */
     public Scope scope() {
         State own = state();

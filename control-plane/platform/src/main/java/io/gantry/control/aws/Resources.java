@@ -1,18 +1,22 @@
 package io.gantry.control.aws;
 
+import io.gantry.common.wire.WireException;
 import io.gantry.control.aws.core.EncryptedValues;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.resource.ResourceCommands;
 import io.gantry.control.kernel.resource.ResourceType;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
+import io.gantry.control.kernel.state.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /**
  * Reads and writes the plain resources of one type for a request. Each write is the request's one
@@ -54,7 +58,33 @@ public final class Resources<M> {
 
     /** Changes a resource; {@code change} runs again if another request changed it first. */
     public Resource<M> update(String id, UnaryOperator<Resource<M>> change) {
-        return put(() -> change.apply(get(id)));
+        Resource<M> updated =
+                tryUpdate(id, (_, row) -> new ResourceCommands.PutResource(change.apply(row)));
+        return updated != null ? updated : put(() -> change.apply(get(id)));
+    }
+
+    /**
+     * Commits a change of the row that this node has, without a read barrier. Apply validates the
+     * row's version, so a success proves that it was current. Any other read through the context
+     * still waits for a barrier.
+     *
+     * @return null if the change must be derived again after a barrier
+     */
+    @Nullable Resource<M> tryUpdate(String id, BiFunction<State, Resource<M>, Command> derive) {
+        State state = context.log().state();
+        Resource<M> row = type.find(state, id);
+        if (row == null || context.isCaughtUp()) {
+            return null;
+        }
+        Command command;
+        try {
+            command = derive.apply(state, row);
+        } catch (AwsServiceException | WireException perhapsStale) {
+            return null;
+        }
+        Reply reply = context.log().commit(command);
+        context.markCaughtUp();
+        return reply instanceof Reply.Rejected ? null : stored(reply);
     }
 
     /**

@@ -71,6 +71,11 @@ public final class EncryptedValues {
     public static void declare(Schema.Builder schema) {
         schema.tables(TABLE, USAGE, ACTIVE_KEY)
                 .command("encrypted.activateKey", 2, ActivateKey.class, EncryptedValues::activate)
+                .command(
+                        "encrypted.append",
+                        VersionHistory.LEVEL,
+                        VersionHistory.Append.class,
+                        VersionHistory.Append::apply)
                 .command("encrypted.create", 3, CreateValue.class, EncryptedValues::create)
                 .command("encrypted.reencrypt", 2, Reencrypt.class, EncryptedValues::reencrypt)
                 .command("encrypted.update", 2, UpdateValues.class, EncryptedValues::update);
@@ -107,6 +112,10 @@ public final class EncryptedValues {
         if (active != null) {
             return active;
         }
+        var home = root.get(TABLE).from("");
+        if (home.hasNext()) {
+            return home.next().getValue().fingerprint();
+        }
         return root.everywhere()
                 .flatMap(region -> region.get(TABLE).streamFrom("").limit(1))
                 .map(entry -> entry.getValue().fingerprint())
@@ -140,11 +149,6 @@ public final class EncryptedValues {
     }
 
     private static Reply update(Tx tx, UpdateValues update) {
-        String active = activeKey(tx);
-        if (active != null
-                && update.added().stream().anyMatch(value -> !value.fingerprint().equals(active))) {
-            return new Reply.Rejected(KEY_ROTATED, "The encryption key has been rotated.");
-        }
         String prefix = id(update.owner(), "");
         Set<String> kept =
                 update.kept().stream().map(version -> prefix + version).collect(Collectors.toSet());
@@ -155,8 +159,17 @@ public final class EncryptedValues {
                         .takeWhile(value -> value.id().startsWith(prefix))
                         .filter(value -> !kept.contains(value.id()))
                         .toList();
+        return replace(tx, removed, update.added());
+    }
+
+    static Reply replace(Tx tx, List<Value> removed, List<Value> added) {
+        String active = activeKey(tx);
+        if (active != null
+                && added.stream().anyMatch(value -> !value.fingerprint().equals(active))) {
+            return new Reply.Rejected(KEY_ROTATED, "The encryption key has been rotated.");
+        }
         Usage usage = tx.get(USAGE, "");
-        long bytes = (usage == null ? 0 : usage.bytes()) + size(update.added()) - size(removed);
+        long bytes = (usage == null ? 0 : usage.bytes()) + size(added) - size(removed);
         if (bytes > MAX_REGION_BYTES) {
             return new Reply.Rejected(
                     "LimitExceededException",
@@ -164,7 +177,7 @@ public final class EncryptedValues {
                             .formatted(MAX_REGION_BYTES >> 20));
         }
         removed.forEach(value -> tx.remove(TABLE, value.id()));
-        update.added().forEach(value -> tx.put(TABLE, value));
+        added.forEach(value -> tx.put(TABLE, value));
         if (bytes == 0) {
             tx.remove(USAGE, "");
         } else {
@@ -174,6 +187,10 @@ public final class EncryptedValues {
     }
 
     private static long size(List<Value> values) {
-        return values.stream().mapToLong(value -> value.ciphertext().length()).sum();
+        long bytes = 0;
+        for (Value value : values) {
+            bytes += value.ciphertext().length();
+        }
+        return bytes;
     }
 }

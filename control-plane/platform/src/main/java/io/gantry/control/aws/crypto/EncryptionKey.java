@@ -8,6 +8,7 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -21,6 +22,9 @@ public final class EncryptionKey {
     private static final int TAG_BITS = 128;
     private static final int FINGERPRINT_BYTES = 8;
     private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** Looking up a cipher and expanding its key take longer than encrypting a small value. */
+    private final AtomicReference<@Nullable Cipher> idle = new AtomicReference<>();
 
     private final SecretKeySpec key;
     private final String fingerprint;
@@ -70,6 +74,7 @@ public final class EncryptionKey {
             Cipher cipher = cipher(Cipher.ENCRYPT_MODE, nonce, context);
             byte[] all = Arrays.copyOf(nonce, NONCE_BYTES + cipher.getOutputSize(plaintext.length));
             cipher.doFinal(plaintext, 0, plaintext.length, all, NONCE_BYTES);
+            idle.set(cipher);
             return Base64.getEncoder().encodeToString(all);
         } catch (GeneralSecurityException impossible) {
             throw new AssertionError(impossible);
@@ -80,8 +85,10 @@ public final class EncryptionKey {
     public byte[] decrypt(String ciphertext, String context) {
         byte[] all = Base64.getDecoder().decode(ciphertext);
         try {
-            return cipher(Cipher.DECRYPT_MODE, all, context)
-                    .doFinal(all, NONCE_BYTES, all.length - NONCE_BYTES);
+            Cipher cipher = cipher(Cipher.DECRYPT_MODE, all, context);
+            byte[] plaintext = cipher.doFinal(all, NONCE_BYTES, all.length - NONCE_BYTES);
+            idle.set(cipher);
+            return plaintext;
         } catch (AEADBadTagException altered) {
             throw new KeyUnavailableException(
                     "The stored value was altered and cannot be decrypted.", false);
@@ -91,7 +98,10 @@ public final class EncryptionKey {
     }
 
     private Cipher cipher(int mode, byte[] nonce, String context) throws GeneralSecurityException {
-        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        Cipher cipher = idle.getAndSet(null);
+        if (cipher == null) {
+            cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        }
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce, 0, NONCE_BYTES));
         cipher.updateAAD(context.getBytes(UTF_8));
         return cipher;

@@ -8,19 +8,54 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Stores keys in a file that only its owner can read, one base64 line each. It is read on every
- * use, so a restored file takes effect without a restart.
+ * Stores keys in a file that only its owner can read, one base64 line each. It is read again when
+ * it changes, so a restored file takes effect without a restart.
  */
-public record KeyFile(Path path) implements Keyring.Store {
+public final class KeyFile implements Keyring.Store {
     private static final int MAX_BYTES = 64 * 1024;
+
+    /** A file that changed more recently could change again without a new modification time. */
+    private static final long MIN_CACHED_AGE_MILLIS = 2_000;
+
+    private record Stamp(@Nullable Object inode, FileTime modified, long size) {}
+
+    private record Cached(Stamp stamp, List<EncryptionKey> keys) {}
+
+    private final Path path;
+    private volatile @Nullable Cached cached;
+
+    public KeyFile(Path path) {
+        this.path = path;
+    }
 
     @Override
     public List<EncryptionKey> read() {
+        Stamp stamp;
+        try {
+            var file = Files.readAttributes(path, BasicFileAttributes.class);
+            stamp = new Stamp(file.fileKey(), file.lastModifiedTime(), file.size());
+        } catch (IOException absentOrUnreadable) {
+            return parse();
+        }
+        Cached last = cached;
+        if (last != null && last.stamp().equals(stamp)) {
+            return last.keys();
+        }
+        long age = System.currentTimeMillis() - stamp.modified().toMillis();
+        List<EncryptionKey> keys = List.copyOf(parse());
+        cached = age < MIN_CACHED_AGE_MILLIS ? null : new Cached(stamp, keys);
+        return keys;
+    }
+
+    private List<EncryptionKey> parse() {
         var keys = new ArrayList<EncryptionKey>();
         List<String> lines = text().replace("\uFEFF", "").lines().map(String::strip).toList();
         for (int i = 0; i < lines.size(); i++) {

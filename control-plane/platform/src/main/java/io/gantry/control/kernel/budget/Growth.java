@@ -96,8 +96,14 @@ final class Growth {
                 old,
                 (key, row) -> {
                     V replaced = old.get(key);
-                    charge(shared ? FairShare.ownerOf(row) : account, bytesOf(key, row));
-                    charge(shared ? FairShare.ownerOf(replaced) : account, -bytesOf(key, replaced));
+                    if (shared || row == null || replaced == null) {
+                        charge(shared ? FairShare.ownerOf(row) : account, bytesOf(key, row));
+                        charge(
+                                shared ? FairShare.ownerOf(replaced) : account,
+                                -bytesOf(key, replaced));
+                    } else {
+                        charge(account, HeapEstimate.difference(replaced, row));
+                    }
                     changedRows++;
                 });
     }

@@ -51,6 +51,43 @@ final class HeapEstimate {
         };
     }
 
+    /** Equals {@code of(after) - of(before)}, but skips the parts that both share. */
+    @SuppressWarnings("ReferenceEquality") // An unchanged part is the same object.
+    static long difference(@Nullable Object before, @Nullable Object after) {
+        if (before == after) {
+            return 0;
+        }
+        if (before instanceof List<?> old
+                && after instanceof List<?> now
+                && !old.isEmpty()
+                && !now.isEmpty()) {
+            return differenceOfItems(old, now);
+        }
+        if (!(before instanceof Record) || after == null || before.getClass() != after.getClass()) {
+            return of(after) - of(before);
+        }
+        long bytes = 0;
+        for (MethodHandle reference : LAYOUTS.get(before.getClass()).references()) {
+            bytes += difference(read(reference, before), read(reference, after));
+        }
+        return bytes;
+    }
+
+    /** Skips the items of a history that has lost some and gained others at its end. */
+    @SuppressWarnings("ReferenceEquality") // An unchanged item is the same object.
+    private static long differenceOfItems(List<?> before, List<?> after) {
+        long removed = 0;
+        int shared = 0;
+        for (Object item : before) {
+            if (shared < after.size() && item == after.get(shared)) {
+                shared++;
+            } else {
+                removed += REFERENCE_BYTES + of(item);
+            }
+        }
+        return sum(after.subList(shared, after.size()), REFERENCE_BYTES) - removed;
+    }
+
     private static boolean isLatin1(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > 0xFF) {

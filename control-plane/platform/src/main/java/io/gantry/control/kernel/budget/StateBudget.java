@@ -36,6 +36,11 @@ public final class StateBudget implements CommandLog {
     private static final double MAX_LIVE_HEAP_SHARE = 0.65;
     private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(1);
 
+    /** An account with this much room cannot use it up before the estimate is renewed. */
+    private static final long AMPLE_ROOM_BYTES = 24 << 20;
+
+    private static final long MAX_ESTIMATE_AGE_NANOS = Duration.ofMillis(100).toNanos();
+
     private final CommandLog log;
     private final Supplier<State> state;
     private final long maxBytes;
@@ -43,6 +48,7 @@ public final class StateBudget implements CommandLog {
     private final ReentrantLock measuring = new ReentrantLock();
     private State measured = State.EMPTY;
     private volatile long usedBytes;
+    private volatile long measuredAtNanos = System.nanoTime() - MAX_ESTIMATE_AGE_NANOS;
     private final Map<String, Long> bytesByAccount = new ConcurrentHashMap<>();
 
     /**
@@ -89,6 +95,7 @@ public final class StateBudget implements CommandLog {
             long bytes = usedBytes + growth.bytes();
             measured = now;
             usedBytes = bytes;
+            measuredAtNanos = System.nanoTime();
             return bytes;
         } finally {
             measuring.unlock();
@@ -97,7 +104,17 @@ public final class StateBudget implements CommandLog {
 
     @Override
     public Reply.@Nullable Rejected admit(Command command) {
-        long used = measure();
+        if (hasAmpleRoom(command)) {
+            return null;
+        }
+        long used;
+        measuring.lock();
+        try {
+            // Another request may have measured while this one waited.
+            used = hasAmpleRoom(command) ? usedBytes : measure();
+        } finally {
+            measuring.unlock();
+        }
         if (fits(command, used, 1)) {
             return null;
         }
@@ -121,6 +138,13 @@ public final class StateBudget implements CommandLog {
                                         accountOf(command),
                                         "the state-budget of %d KiB".formatted(maxBytes >> 10)))
                 : null;
+    }
+
+    private boolean hasAmpleRoom(Command command) {
+        return System.nanoTime() - measuredAtNanos < MAX_ESTIMATE_AGE_NANOS
+                && new FairShare(maxBytes, state.get().accounts())
+                                .room(accountOf(command), bytesByAccount)
+                        > AMPLE_ROOM_BYTES;
     }
 
     /** Whether a command's account is within its share of a multiple of the budget. */

@@ -36,7 +36,7 @@ final class RatisSettings {
     /** Entries that a newcomer may be behind when it becomes a member. */
     private static final int NEWCOMER_GAP = 100;
 
-    private static final Duration RETRY_CACHE = Duration.ofMinutes(1);
+    private static final Duration RETRY_CACHE = Duration.ofSeconds(5);
 
     private static final Duration NEVER = Duration.ofDays(365);
 
@@ -60,8 +60,8 @@ final class RatisSettings {
         // A newcomer that is sent a snapshot answers only when a chunk of it is on its disk.
         RaftServerConfigKeys.setStagingTimeout(properties, time(NEWCOMER_SILENCE));
         RaftServerConfigKeys.setStagingCatchupGap(properties, NEWCOMER_GAP);
-        // Beyond our own bound of a submit, so that a repeated call never finds its reply
-        // forgotten.
+        // It keeps all replies on the heap. A later retry is appended again, and answered by
+        // DeduplicationTable.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(RETRY_CACHE));
     }
 

@@ -25,7 +25,10 @@ public record Resource<M>(
         Map<String, String> tags,
         List<String> references) {
     public Resource {
-        tags = Collections.unmodifiableMap(new TreeMap<>(tags));
+        tags =
+                tags.isEmpty()
+                        ? Collections.emptyMap()
+                        : Collections.unmodifiableMap(new TreeMap<>(tags));
         references = List.copyOf(references);
     }
 

@@ -35,8 +35,7 @@ public final class ResourceCommands {
     }
 
     private static Reply put(Tx tx, PutResource put) {
-        String type = Schema.installed().models().nameOf(put.resource().model().getClass());
-        return ResourceType.named(type).putUntyped(tx, put.resource());
+        return ResourceType.ofRow(put.resource()).putUntyped(tx, put.resource());
     }
 
     private static Reply delete(Tx tx, DeleteResource delete) {

@@ -138,6 +138,15 @@ public final class ResourceType<M> {
         return (ResourceType<?>) Schema.installed().ownerOf(name);
     }
 
+    public static ResourceType<?> ofRow(Resource<?> row) {
+        return named(Schema.installed().models().nameOf(row.model().getClass()));
+    }
+
+    /** The rejection of a write because the resource changed after it was read. */
+    public static Rejected conflict(String id) {
+        return new Rejected(VERSION_CONFLICT, id + " was changed concurrently.");
+    }
+
     static ResourceType<?> ofReference(String reference) {
         return named(reference.substring(0, reference.indexOf('/')));
     }
@@ -190,7 +199,7 @@ public final class ResourceType<M> {
     }
 
     @SuppressWarnings("unchecked") // The type was found by the class of the model.
-    Reply putUntyped(Tx tx, Resource<?> resource) {
+    public Reply putUntyped(Tx tx, Resource<?> resource) {
         return put(tx, (Resource<M>) resource);
     }
 
@@ -222,9 +231,7 @@ public final class ResourceType<M> {
         if (resource.version() == 0) {
             return rules.duplicate.apply(resource.id());
         }
-        return resource.version() == old.version()
-                ? null
-                : new Rejected(VERSION_CONFLICT, resource.id() + " was changed concurrently.");
+        return resource.version() == old.version() ? null : conflict(resource.id());
     }
 
     private @Nullable Rejected validateContent(View view, Resource<M> resource) {

@@ -36,21 +36,28 @@ public final class SnapshotStore implements StateMachineStorage {
 
     private final SimpleStateMachineStorage files = new SimpleStateMachineStorage();
     private volatile @Nullable RaftStorage storage;
+    private volatile boolean exists;
 
     @Override
     public void init(RaftStorage raftStorage) throws IOException {
         storage = raftStorage;
         files.init(raftStorage);
+        exists = files.getLatestSnapshot() != null;
     }
 
     @Override
     public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
-        return files.getLatestSnapshot();
+        // Without one, Ratis would list the directory for each entry.
+        return exists ? files.getLatestSnapshot() : null;
     }
 
     /** Looks at the disk again, after another node has sent a snapshot. */
     public @Nullable SingleFileSnapshotInfo reload() {
-        return files.loadLatestSnapshot();
+        SingleFileSnapshotInfo latest = files.loadLatestSnapshot();
+        if (latest != null) {
+            exists = true;
+        }
+        return latest;
     }
 
     @Override
@@ -86,6 +93,7 @@ public final class SnapshotStore implements StateMachineStorage {
         }
         files.updateLatestSnapshot(
                 new SingleFileSnapshotInfo(new FileInfo(file, md5), term, index));
+        exists = true;
         files.cleanupOldSnapshots(KEPT);
         return file;
     }

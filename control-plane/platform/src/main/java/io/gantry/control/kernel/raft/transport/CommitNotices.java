@@ -16,13 +16,19 @@ import org.apache.ratis.server.leader.LogAppender;
  * each write a second round over all disks.
  */
 public final class CommitNotices {
-    /** More entries are likely to follow at once. */
+    /** Doubles before each repetition for a follower that has not confirmed a commit. */
     private static final Duration FIRST = Duration.ofNanos(500_000);
+
+    /** Entries that follow each other within this time tell of the commits before them. */
+    private static final Duration STREAMING = Duration.ofMillis(10);
 
     /** After which a heartbeat is due anyway. */
     private static final Duration LONGEST = Duration.ofMillis(50);
 
     private final Timers loop;
+    private final AtomicBoolean deferred = new AtomicBoolean();
+    private volatile long requestedAtNanos = System.nanoTime();
+    private volatile long appliedAtNanos = System.nanoTime();
     private final Set<LogAppender> appenders = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -44,8 +50,40 @@ public final class CommitNotices {
 
     /** This node has applied an entry; called by the thread that applies. */
     public void applied() {
-        if (!appenders.isEmpty() && scheduled.compareAndSet(false, true)) {
-            loop.after(FIRST, () -> tell(FIRST));
+        if (appenders.isEmpty()) {
+            return;
+        }
+        long now = System.nanoTime();
+        boolean streaming = now - appliedAtNanos < STREAMING.toNanos();
+        appliedAtNanos = now;
+        if (!streaming || now - requestedAtNanos < LONGEST.toNanos()) {
+            tellSoon();
+        } else if (deferred.compareAndSet(false, true)) {
+            loop.after(STREAMING, this::endDeferral);
+        }
+    }
+
+    /** Another node has sent a write or a read barrier, so it may wait for a commit. */
+    void requested() {
+        requestedAtNanos = System.nanoTime();
+        if (deferred.get()) {
+            tellSoon();
+        }
+    }
+
+    private void endDeferral() {
+        deferred.set(false);
+        long left = STREAMING.toNanos() - (System.nanoTime() - appliedAtNanos);
+        if (left <= 0) {
+            tellSoon();
+        } else if (deferred.compareAndSet(false, true)) {
+            loop.after(Duration.ofNanos(left), this::endDeferral);
+        }
+    }
+
+    private void tellSoon() {
+        if (scheduled.compareAndSet(false, true)) {
+            loop.run(() -> tell(FIRST));
         }
     }
 

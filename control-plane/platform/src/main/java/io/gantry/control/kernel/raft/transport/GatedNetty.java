@@ -16,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.rpc.RpcType;
@@ -94,6 +95,10 @@ public final class GatedNetty implements RpcType {
                                 entries.getLeaderTerm(),
                                 () -> gate.append(server, withinSent(entries)),
                                 reply -> reply.getResult() != AppendResult.NOT_LEADER);
+                case RaftClientRequest _ -> {
+                    notices.requested();
+                    yield null;
+                }
                 case InstallSnapshotRequestProto snapshot ->
                         contact.serveLeader(
                                 snapshot.getLeaderTerm(),

@@ -20,7 +20,7 @@ public final class PeerConnections extends PeerProxyMap<PeerConnection> {
     private final Set<RaftPeerId> preconnecting = ConcurrentHashMap.newKeySet();
 
     public PeerConnections(String name, ChannelTls tls) {
-        this(name, tls, RpcChannels.newEventLoops(name));
+        this(name, tls, RpcChannels.newEventLoops(name, 1));
     }
 
     private PeerConnections(String name, ChannelTls tls, EventLoopGroup loops) {

@@ -63,7 +63,7 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
                         NettyConfigKeys.Server.host(server.getProperties()),
                         NettyConfigKeys.Server.port(server.getProperties()));
         this.acceptor = NettyUtils.newEventLoopGroup("raft-accept-" + address.getPort(), 1, true);
-        this.loops = RpcChannels.newEventLoops("raft-in-" + address.getPort());
+        this.loops = RpcChannels.newEventLoops("raft-in-" + address.getPort(), 0);
         // Not virtual threads, on which heartbeats would queue behind API requests.
         this.handlers =
                 Executors.newCachedThreadPool(

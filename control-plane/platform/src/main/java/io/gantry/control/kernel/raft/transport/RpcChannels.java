@@ -17,9 +17,9 @@ public final class RpcChannels {
 
     private RpcChannels() {}
 
-    /** Netty's default number of event loops, with epoll where it is available. */
-    static EventLoopGroup newEventLoops(String name) {
-        return NettyUtils.newEventLoopGroup(name, 0, true);
+    /** With epoll where it is available; a count of 0 is Netty's default. */
+    static EventLoopGroup newEventLoops(String name, int count) {
+        return NettyUtils.newEventLoopGroup(name, count, true);
     }
 
     /** Adds the wire format of Ratis' Netty transport: protobuf messages after a varint length. */

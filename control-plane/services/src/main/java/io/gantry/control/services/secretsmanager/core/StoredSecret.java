@@ -1,6 +1,6 @@
 package io.gantry.control.services.secretsmanager.core;
 
-import io.gantry.control.aws.core.EncryptedValues;
+import io.gantry.control.aws.core.VersionHistory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +25,7 @@ public record StoredSecret(
         long changedAtMillis,
         @Nullable Deletion deletion,
         @Nullable String policy)
-        implements EncryptedValues.Owner {
+        implements VersionHistory<StoredSecret, StoredSecret.Version> {
     public static final String CURRENT = "AWSCURRENT";
     public static final String PREVIOUS = "AWSPREVIOUS";
     public static final String PENDING = "AWSPENDING";
@@ -66,8 +66,8 @@ public record StoredSecret(
     }
 
     @Override
-    public List<String> versionIds() {
-        return versions.stream().map(Version::valueId).toList();
+    public String valueIdOf(Version version) {
+        return version.valueId();
     }
 
     public @Nullable Version version(@Nullable String id) {
@@ -94,6 +94,7 @@ public record StoredSecret(
         return withVersions(all);
     }
 
+    @Override
     public StoredSecret withVersions(List<Version> all) {
         return new StoredSecret(
                 arn, description, kmsKeyId, all, stages, changedAtMillis, deletion, policy);

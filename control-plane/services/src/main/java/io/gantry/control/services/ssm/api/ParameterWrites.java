@@ -70,13 +70,19 @@ public record ParameterWrites(CustomerKeys keys) {
         if (Boolean.TRUE.equals(request.overwrite()) && !request.tags().isEmpty()) {
             throw invalid("Tags and Overwrite cannot be used together. Use AddTagsToResource.");
         }
-        Version stored = values(context).put(() -> change(context, request)).model().latest();
+        Version stored =
+                values(context)
+                        .put(idOf(request.name()), old -> change(context, request, old))
+                        .model()
+                        .latest();
         return PutParameterResponse.builder().version(stored.number()).tier(stored.tier()).build();
     }
 
     private EncryptedResources.Change<StoredParameter> change(
-            RequestContext context, PutParameterRequest request) {
-        Resource<StoredParameter> row = next(context, request);
+            RequestContext context,
+            PutParameterRequest request,
+            @Nullable Resource<StoredParameter> old) {
+        Resource<StoredParameter> row = next(context, request, old);
         Version version = row.model().latest();
         byte[] value = request.value().getBytes(UTF_8);
         if (version.customerKey() != null) {
@@ -93,12 +99,15 @@ public record ParameterWrites(CustomerKeys keys) {
         return new EncryptedResources.Change<>(row, Map.of(version.id(), value));
     }
 
-    private Resource<StoredParameter> next(RequestContext context, PutParameterRequest request) {
-        String id = idOf(request.name());
-        Resource<StoredParameter> row = context.resources(PARAMETERS).find(id);
+    private Resource<StoredParameter> next(
+            RequestContext context,
+            PutParameterRequest request,
+            @Nullable Resource<StoredParameter> row) {
         if (row == null) {
             List<Version> first = List.of(version(context, request, null));
-            return Resource.of(id, new StoredParameter(request.name().strip(), first, Map.of()))
+            return Resource.of(
+                            idOf(request.name()),
+                            new StoredParameter(request.name().strip(), first, Map.of()))
                     .withTags(RequestMembers.tags(request));
         }
         if (!Boolean.TRUE.equals(request.overwrite())) {

@@ -1,6 +1,6 @@
 package io.gantry.control.services.ssm.core;
 
-import io.gantry.control.aws.core.EncryptedValues;
+import io.gantry.control.aws.core.VersionHistory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param labels the version number of each label
  */
 public record StoredParameter(String name, List<Version> versions, Map<String, Long> labels)
-        implements EncryptedValues.Owner {
+        implements VersionHistory<StoredParameter, StoredParameter.Version> {
     public static final int MAX_VERSIONS = 100;
 
     /**
@@ -42,7 +42,10 @@ public record StoredParameter(String name, List<Version> versions, Map<String, L
 
     public StoredParameter {
         versions = List.copyOf(versions);
-        labels = Collections.unmodifiableMap(new TreeMap<>(labels));
+        labels =
+                labels.isEmpty()
+                        ? Collections.emptyMap()
+                        : Collections.unmodifiableMap(new TreeMap<>(labels));
     }
 
     /** {@code name} and {@code /name} have the same ARN, so they are the same parameter. */
@@ -51,8 +54,13 @@ public record StoredParameter(String name, List<Version> versions, Map<String, L
     }
 
     @Override
-    public List<String> versionIds() {
-        return versions.stream().map(Version::id).toList();
+    public String valueIdOf(Version version) {
+        return version.id();
+    }
+
+    @Override
+    public StoredParameter withVersions(List<Version> all) {
+        return new StoredParameter(name, all, labels);
     }
 
     public Version latest() {
@@ -77,8 +85,7 @@ public record StoredParameter(String name, List<Version> versions, Map<String, L
     public StoredParameter plus(Version version) {
         var all = new ArrayList<>(versions);
         all.add(version);
-        return new StoredParameter(
-                name, all.subList(Math.max(0, all.size() - MAX_VERSIONS), all.size()), labels);
+        return withVersions(all.subList(Math.max(0, all.size() - MAX_VERSIONS), all.size()));
     }
 
     public StoredParameter withLabels(Map<String, Long> changed) {
