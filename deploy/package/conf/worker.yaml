@@ -82,6 +82,7 @@ credentials-file: /etc/gantry/credentials
 #awsvpc: enforced
 #tunnel-address: 192.168.1.11
 #tunnel-port: 8703
+#tunnel-mtu: 1500
 #public-range: 192.168.1.192/28
 
 # Free addresses of the LAN for load balancers, the same on all its workers; needs keepalived.

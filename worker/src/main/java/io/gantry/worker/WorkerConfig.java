@@ -122,6 +122,7 @@ public record WorkerConfig(
                     "AWSVPC",
                     "TUNNEL_ADDRESS",
                     "TUNNEL_PORT",
+                    "TUNNEL_MTU",
                     "PUBLIC_RANGE",
                     "BALANCER_RANGE",
                     "DNS_LISTENER",

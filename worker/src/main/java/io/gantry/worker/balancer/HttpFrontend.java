@@ -72,6 +72,8 @@ final class HttpFrontend implements Frontend {
         scheme = tls == null ? "http" : "https";
         HttpServerOptions options =
                 new HttpServerOptions()
+                        // Saves a write queue of 5 KiB for each connection.
+                        .setStrictThreadMode(true)
                         .setHttp2ClearTextEnabled(settings.cleartextHttp2())
                         .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
                         .setMaxHeaderSize(MAX_HEADER_BYTES)
@@ -148,6 +150,7 @@ final class HttpFrontend implements Frontend {
             return;
         }
         Sockets.delayShutdown(connection, SHUTDOWN_DELAY);
+
         var client = new ClientConnection(this, connection);
         clients.put(connection, client);
         balancer.timed.add(client);

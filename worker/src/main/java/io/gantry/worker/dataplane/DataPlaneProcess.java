@@ -23,10 +23,14 @@ public final class DataPlaneProcess {
     /** Unlike the worker, it needs the optimizing compiler and a larger young generation. */
     private static final List<String> JVM_OPTIONS =
             List.of(
-                    "-Xms48m",
-                    "-Xmn24m",
+                    "-Xms24m",
+                    "-Xmn12m",
                     "-Xmx512m",
                     "-XX:+UseSerialGC",
+                    // Less inlining shortens the slow time after a start.
+                    "-XX:FreqInlineSize=60",
+                    "-XX:MaxInlineLevel=6",
+                    "-XX:InlineSmallCode=800",
                     "-XX:+UseCompactObjectHeaders",
                     "-XX:+ExitOnOutOfMemoryError",
                     "-XX:TrimNativeHeapInterval=5000",
@@ -130,6 +134,7 @@ public final class DataPlaneProcess {
         command.add("setsid");
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_OPTIONS);
+
         command.addAll(cacheOptions());
         command.add(build);
         command.add("-Dgantry.log=" + files.log());

@@ -18,7 +18,7 @@ public final class HostNetwork {
             "security groups and route tables are not enforced, and private addresses are not reachable";
 
     static final int VXLAN_OVERHEAD_BYTES = 50;
-    private static final int MAX_UNDERLAY_MTU = 1_500;
+
     private static final Pattern NAME_SERVER =
             Pattern.compile("(?m)^[ \\t]*nameserver[ \\t]+([0-9]+(\\.[0-9]+){3})(?![0-9:.])");
 
@@ -53,14 +53,14 @@ public final class HostNetwork {
     }
 
     /** The MTU of tasks whose tunnel uses {@code address}. */
-    static int mtu(String address) throws IOException {
+    static int mtu(String address, int tunnelMtu) throws IOException {
         NetworkInterface underlay =
                 NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address));
         if (underlay == null) {
             throw new IOException(
                     "tunnel-address " + address + " is not an address of this machine");
         }
-        return Math.min(MAX_UNDERLAY_MTU, underlay.getMTU()) - VXLAN_OVERHEAD_BYTES;
+        return Math.min(tunnelMtu, underlay.getMTU()) - VXLAN_OVERHEAD_BYTES;
     }
 
     /** The IPv4 name servers. The stub of systemd-resolved answers local clients only. */

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A worker's settings for network mode awsvpc.
  *
  * @param tunnelAddress the address of this machine at which other workers reach it
+ * @param tunnelMtu the largest packet that reaches all other workers
  * @param publicRange the CIDR from which tasks get public addresses; null if they get none
  * @param balancerRange the CIDR of the load balancers that this worker can host; null for none
  * @param dnsListener where it answers for public zones; null if it does not
@@ -17,10 +18,16 @@ public record NetworkSettings(
         Mode mode,
         String tunnelAddress,
         int tunnelPort,
+        int tunnelMtu,
         @Nullable String publicRange,
         @Nullable String balancerRange,
         @Nullable DnsListener dnsListener) {
     private static final int DEFAULT_TUNNEL_PORT = 8703;
+    private static final int MIN_TUNNEL_MTU = 1_280;
+    private static final int ETHERNET_MTU = 1_500;
+
+    /** Gives tasks the MTU that they have in AWS. */
+    private static final int MAX_TUNNEL_MTU = 9_001 + HostNetwork.VXLAN_OVERHEAD_BYTES;
 
     /** How the worker runs tasks in network mode awsvpc. */
     public enum Mode {
@@ -43,10 +50,16 @@ public record NetworkSettings(
         if (mode == Mode.DISABLED && settings.raw("DNS_LISTENER") != null) {
             settings.refuse("DNS_LISTENER", "needs the setting awsvpc, which is disabled");
         }
+        String own = address == null ? "127.0.0.1" : address;
         return new NetworkSettings(
                 mode,
-                address == null ? "127.0.0.1" : address,
+                own,
                 settings.integer("TUNNEL_PORT", DEFAULT_TUNNEL_PORT, 1, 65_535),
+                settings.integer(
+                        "TUNNEL_MTU",
+                        own.startsWith("127.") ? MAX_TUNNEL_MTU : ETHERNET_MTU,
+                        MIN_TUNNEL_MTU,
+                        MAX_TUNNEL_MTU),
                 read(settings, "PUBLIC_RANGE", NetworkSettings::range),
                 read(settings, "BALANCER_RANGE", NetworkSettings::balancerRange),
                 read(settings, "DNS_LISTENER", DnsListener::parse));

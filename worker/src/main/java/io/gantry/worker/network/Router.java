@@ -10,6 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -19,6 +21,8 @@ import tools.jackson.databind.JsonNode;
  * worker.
  */
 final class Router {
+    private static final Pattern MTU = Pattern.compile(" mtu ([0-9]+) ");
+
     private final Shell inside;
     private final Uplink uplink;
     private final int mtu;
@@ -47,13 +51,19 @@ final class Router {
      *
      * @param previous the uplink that it had, if that is known
      */
-    static Router open(Shell host, String name, LocalVpc view, int mtu, @Nullable Uplink previous)
+    static Router open(
+            Shell host, String name, LocalVpc view, int maxMtu, @Nullable Uplink previous)
             throws IOException {
         Shell inside = Shell.in(name);
-        boolean adopted =
-                Files.exists(NetworkNames.NAMESPACES.resolve(name))
-                        && !inside.outputOrNothing("ip", "link", "show", "up", "type", "vxlan")
-                                .isBlank();
+        Matcher tunnel =
+                MTU.matcher(
+                        Files.exists(NetworkNames.NAMESPACES.resolve(name))
+                                ? inside.outputOrNothing(
+                                        "ip", "link", "show", "up", "type", "vxlan")
+                                : "");
+        boolean adopted = tunnel.find();
+        // New tasks must not send larger packets than the existing devices take.
+        int mtu = adopted ? Math.min(maxMtu, Integer.parseInt(tunnel.group(1))) : maxMtu;
         if (!adopted) {
             remove(host, name);
             host.run("", "ip", "netns", "add", name);

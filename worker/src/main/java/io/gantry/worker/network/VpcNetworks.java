@@ -142,7 +142,7 @@ public final class VpcNetworks implements AutoCloseable {
             return new DataPlane(
                     Shell.HOST,
                     tunnel,
-                    HostNetwork.mtu(tunnel.address()),
+                    HostNetwork.mtu(tunnel.address(), settings.tunnelMtu()),
                     settings.loopbackBalancers(),
                     identity);
         } catch (IOException failure) {

@@ -104,7 +104,7 @@ final class ReplacementTest {
         }
         networks =
                 new VpcNetworks(
-                        new NetworkSettings(mode, "127.0.0.1", port, null, range, null),
+                        new NetworkSettings(mode, "127.0.0.1", port, 9051, null, range, null),
                         directory.resolve("network"),
                         () -> 0);
         host =

@@ -49,7 +49,7 @@ public final class OneTaskVpc implements AutoCloseable {
         publicIp = "127.78.%d.%d".formatted(port / 256, port % 256);
         networks =
                 new VpcNetworks(
-                        new NetworkSettings(mode, "127.0.0.1", port, null, null, null),
+                        new NetworkSettings(mode, "127.0.0.1", port, 9051, null, null, null),
                         directory,
                         () -> port);
     }
