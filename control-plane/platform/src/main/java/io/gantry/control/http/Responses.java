@@ -68,6 +68,7 @@ final class Responses {
         // Clients correct their clocks by it.
         response.putHeader(HttpHeaders.DATE, DateHeader.now());
         reply.headers().forEach(response::putHeader);
+        StreamLimiter.ending(request);
         if (request.version() == HttpVersion.HTTP_2 && request.method().equals(HttpMethod.HEAD)) {
             // Vert.x omits the body only in HTTP/1.
             var _ = response.end();

@@ -37,6 +37,7 @@ final class StreamLimiter extends Http2ConnectionAdapter {
     private final AtomicInteger connections;
     private final BufferBudget<Holder> budget;
     private final Map<Integer, Meter> meters = new HashMap<>();
+    private int countedStreams;
 
     /** Attaches itself to the connection whose codec has this context. */
     StreamLimiter(
@@ -87,6 +88,17 @@ final class StreamLimiter extends Http2ConnectionAdapter {
         return write.onComplete(_ -> meter.addUnsent(-bytes));
     }
 
+    /**
+     * Call it just before a response ends. Netty closes a stream after its last frame is sent, when
+     * the client may have connected again already. A stream that stays open counts again.
+     */
+    static void ending(HttpServerRequest request) {
+        Meter meter = meterOf(request);
+        if (meter != null) {
+            meter.uncountForOneTurn();
+        }
+    }
+
     static void reset(HttpServerRequest request, Http2Error error) {
         Meter meter = meterOf(request);
         if (meter != null) {
@@ -117,8 +129,8 @@ final class StreamLimiter extends Http2ConnectionAdapter {
     private boolean open(HttpServerRequest request) {
         var meter = new Meter(request);
         meters.put(meter.stream.id(), meter);
-        // The connection itself counts for one of its streams.
-        if (meters.size() > 1 && connections.incrementAndGet() > limits.maxConnections()) {
+        meter.setCounted(true);
+        if (countedStreams > 1 && connections.get() > limits.maxConnections()) {
             meter.reject(HttpErrors.TOO_MANY_CONNECTIONS);
             return false;
         }
@@ -141,9 +153,7 @@ final class StreamLimiter extends Http2ConnectionAdapter {
         Meter meter = meters.remove(stream.id());
         if (meter != null) {
             meter.stopReceiving();
-            if (!meters.isEmpty()) {
-                connections.decrementAndGet();
-            }
+            meter.setCounted(false);
         }
     }
 
@@ -186,6 +196,7 @@ final class StreamLimiter extends Http2ConnectionAdapter {
         private long queuedFrames;
 
         private boolean exempt;
+        private boolean counted;
 
         /** Present while a response waits for the client. */
         private @Nullable ScheduledFuture<?> sendDeadline;
@@ -193,6 +204,21 @@ final class StreamLimiter extends Http2ConnectionAdapter {
         Meter(HttpServerRequest request) {
             this.request = request;
             this.stream = codec.connection().stream((int) request.streamId());
+        }
+
+        /** The connection itself counts for one of its streams. */
+        void setCounted(boolean now) {
+            if (counted != now) {
+                counted = now;
+                int before = Math.max(countedStreams, 1);
+                countedStreams += now ? 1 : -1;
+                connections.addAndGet(Math.max(countedStreams, 1) - before);
+            }
+        }
+
+        void uncountForOneTurn() {
+            setCounted(false);
+            context.executor().execute(() -> setCounted(!isClosed()));
         }
 
         void startReceiving() {

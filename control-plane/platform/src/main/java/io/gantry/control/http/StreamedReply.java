@@ -55,7 +55,11 @@ final class StreamedReply {
     }
 
     void end() throws IOException {
-        await(response::end);
+        await(
+                () -> {
+                    StreamLimiter.ending(request);
+                    return response.end();
+                });
     }
 
     /** Runs a step on the event loop, and waits for its result. */

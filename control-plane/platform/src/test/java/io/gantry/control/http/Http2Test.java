@@ -299,4 +299,22 @@ class Http2Test implements TransferEndpoint {
         assertThat(call(HttpMethod.POST, "/", 600_000)).startsWith("4");
         assertThat(answer.await()).startsWith("503").contains("request-budget");
     }
+
+    @Test
+    void aStreamDoesNotCountOnceItsResponseHasArrived() throws IOException {
+        for (int round = 0; round < 20; round++) {
+            start(2, LONG);
+            HttpClientRequest first = request(HttpMethod.PUT, "/count");
+            Future<String> answer = unfinished(first, 1);
+            HttpClientRequest second = request(HttpMethod.PUT, "/count");
+            Future<String> last = unfinished(second, 1);
+            first.end();
+            assertThat(answer.await()).isEqualTo("200 1");
+            assertThat(raw("GET /page HTTP/1.0\r\n\r\n", "")).startsWith("HTTP/1.0 200");
+            second.end();
+            assertThat(last.await()).isEqualTo("200 1");
+            connection.close().await();
+            server.close();
+        }
+    }
 }
