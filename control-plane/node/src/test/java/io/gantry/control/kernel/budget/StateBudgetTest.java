@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.Cluster;
 import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
+import software.amazon.awssdk.services.ssm.SsmClient;
 
 class StateBudgetTest {
     private final TestNode node = new TestNode();
@@ -87,5 +88,19 @@ class StateBudgetTest {
         assertThat(budget(1).within(new AccountRegion("eu-west-1", TestNode.ACCOUNT)).admit(create))
                 .isNotNull();
         assertThat(budget(1).admit(new ClusterCommand.DeleteCluster("old"))).isNull();
+    }
+
+    @Test
+    void theEstimateOfAHistoryDoesNotDrift() {
+        StateBudget budget = budget(1);
+        var ssm = node.client(SsmClient.builder());
+        for (int i = 0; i < 110; i++) {
+            String text = "x".repeat(i + 1);
+            ssm.putParameter(
+                    r -> r.name("p").type("String").value(text).description(text).overwrite(true));
+            budget.measure();
+        }
+
+        assertThat(budget.measure()).isEqualTo(budget(1).measure());
     }
 }

@@ -19,6 +19,9 @@ public final class LocalLog extends MemoryLog {
     /** Receives each command before it is applied. */
     public Consumer<Command> observer = _ -> {};
 
+    /** If set, this replica shows it until the next read barrier or command. */
+    public volatile State lagging;
+
     public LocalLog(Clock clock) {
         this(clock, State.EMPTY);
     }
@@ -48,6 +51,7 @@ public final class LocalLog extends MemoryLog {
         if (!available) {
             return CompletableFuture.failedFuture(LogUnavailable.noQuorum("in this test"));
         }
+        lagging = null;
         Command first = before.poll();
         if (first != null) {
             var _ = apply(first);
@@ -67,6 +71,7 @@ public final class LocalLog extends MemoryLog {
 
     @Override
     public CompletableFuture<Void> catchUp() {
+        lagging = null;
         return available
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(LogUnavailable.noQuorum("in this test"));
@@ -75,5 +80,11 @@ public final class LocalLog extends MemoryLog {
     @Override
     public Role role() {
         return new Role(1, "local", leading);
+    }
+
+    @Override
+    public State state() {
+        State stale = lagging;
+        return stale != null ? stale : super.state();
     }
 }

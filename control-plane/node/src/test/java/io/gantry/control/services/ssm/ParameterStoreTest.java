@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.control.TestNode;
 import io.gantry.control.aws.core.EncryptedValues;
+import io.gantry.control.kernel.raft.codec.LogCodec;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.InstallationIdentity;
+import io.gantry.control.kernel.state.State;
 import io.gantry.control.services.sts.Iam;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
@@ -228,5 +232,53 @@ class ParameterStoreTest {
         SsmClient limited = node.client(SsmClient.builder(), TestNode.REGION, keys);
         assertThatThrownBy(() -> limited.getParameter(r -> r.name(name).withDecryption(true)))
                 .hasMessageContaining("secretsmanager:GetSecretValue");
+    }
+
+    @Test
+    void aWriteDoesNotGrowWithTheHistory() {
+        var secrets = node.client(SecretsManagerClient.builder());
+        String first = secrets.createSecret(r -> r.name("s").secretString("first")).versionId();
+        secrets.updateSecretVersionStage(
+                r -> r.secretId("s").versionStage("kept").moveToVersionId(first));
+        var sizes = new ArrayList<Integer>();
+        node.log.observer = command -> sizes.add(LogCodec.encode(command).length);
+        for (int i = 0; i < 120; i++) {
+            put("p", "v");
+            secrets.putSecretValue(r -> r.secretId("s").secretString("v"));
+        }
+
+        assertThat(sizes).hasSize(240).allMatch(bytes -> bytes < 1_000);
+        assertThat(
+                        ssm.getParameterHistoryPaginator(r -> r.name("p")).stream()
+                                .flatMap(page -> page.parameters().stream())
+                                .map(each -> each.version()))
+                .containsExactlyElementsOf(LongStream.rangeClosed(21, 120).boxed().toList());
+        assertThat(secrets.getSecretValue(r -> r.secretId("s").versionStage("kept")).secretString())
+                .isEqualTo("first");
+        assertThat(node.log.state().get(EncryptedValues.TABLE).size()).isEqualTo(200);
+    }
+
+    @Test
+    void aNodeThatLagsDecidesNoWriteFromItsOldRow() {
+        var plain = PutParameterRequest.builder().name("p").type("String").value("v");
+        ssm.putParameter(plain.build());
+        State old = node.log.state();
+        put("p", "second");
+
+        node.log.lagging = old;
+        assertThat(
+                        ssm.labelParameterVersion(
+                                        r -> r.name("p").parameterVersion(2L).labels("two"))
+                                .parameterVersion())
+                .isEqualTo(2);
+        node.log.lagging = old;
+        assertThat(ssm.putParameter(plain.overwrite(true).build()).version()).isEqualTo(3);
+        assertThat(get("p:two")).isEqualTo("second");
+
+        for (boolean overwrite : List.of(false, true)) {
+            ssm.deleteParameter(r -> r.name("p"));
+            node.log.lagging = old;
+            assertThat(ssm.putParameter(plain.overwrite(overwrite).build()).version()).isEqualTo(1);
+        }
     }
 }

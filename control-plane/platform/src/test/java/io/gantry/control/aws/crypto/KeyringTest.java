@@ -1,5 +1,7 @@
 package io.gantry.control.aws.crypto;
 
+import java.nio.file.attribute.FileTime;
+import java.util.concurrent.TimeUnit;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -72,14 +74,23 @@ class KeyringTest {
         var file = new KeyFile(directory.resolve("a"));
         for (String text :
                 List.of(key, key + "\r\n", "\uFEFF" + key + "\n", "\n " + key + "\t\n\n")) {
-            Files.writeString(file.path(), text);
+            Files.writeString(directory.resolve("a"), text);
             assertThat(file.read()).extracting(EncryptionKey::encoded).containsExactly(key);
         }
         for (byte[] bytes : List.of(key.getBytes(UTF_16), key.substring(4).getBytes(UTF_8))) {
-            Files.write(file.path(), bytes);
+            Files.write(directory.resolve("a"), bytes);
             assertThatThrownBy(file::read)
                     .hasMessageContaining("line 1")
                     .hasMessageNotContaining(key.substring(4));
         }
     }
+
+@Test void aReplacedOrDeletedKeyFileTakesEffectAtOnce() throws IOException {
+Path path = directory.resolve("a"); var file = new KeyFile(path);
+for (int day = 1; day <= 2; day++) {
+String key = EncryptionKey.generate().encoded();
+Files.setLastModifiedTime(Files.writeString(path, key), FileTime.from(day, TimeUnit.DAYS));
+assertThat(file.read()).isSameAs(file.read()).extracting(EncryptionKey::encoded).containsExactly(key);
+}
+Files.delete(path); assertThat(file.read()).isEmpty(); }
 }
