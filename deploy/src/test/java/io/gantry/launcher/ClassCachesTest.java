@@ -50,7 +50,7 @@ class ClassCachesTest {
                 for option; do
                     case $option in
                         -XX:DumpLoadedClassList=*) printf 'a\\nb\\n' >"${option#*=}" ;;
-                        -XX:SharedArchiveFile=*) exec touch "${option#*=}" ;;
+                        -XX:SharedArchiveFile=*) eval "$DUMP"; exec touch "${option#*=}" ;;
                     esac
                 done
                 eval "$ENDING"
@@ -65,14 +65,19 @@ class ClassCachesTest {
     }
 
     private int quickstart(String ending) throws Exception {
+        return gantry("quickstart", ending, "");
+    }
+
+    private int gantry(String command, String ending, String dump) throws Exception {
         var builder =
-                new ProcessBuilder(checkout.resolve("gantry").toString(), "quickstart")
+                new ProcessBuilder(checkout.resolve("gantry").toString(), command)
                         .redirectError(ProcessBuilder.Redirect.INHERIT);
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("GANTRY_"));
         environment.put("GANTRY_JAVA_HOME", checkout.resolve("jdk").toString());
         environment.put("PATH", checkout.resolve("jdk/bin") + ":" + System.getenv("PATH"));
         environment.put("ENDING", ending);
+        environment.put("DUMP", dump);
         Process process = builder.start();
         assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
         return process.exitValue();
@@ -88,6 +93,26 @@ class ClassCachesTest {
 
     @Test
     void aSuccessfulRunMakesCachesInTheBackground() throws Exception {
+        assertThat(quickstart("exit 0")).isZero();
+        Await.seconds(60)
+                .until(
+                        "the classes are removed",
+                        () -> !Files.exists(distribution.resolve("classes")));
+        assertThat(distribution.resolve("launcher.aot")).exists();
+    }
+
+    @Test
+    void downStopsMakingCachesAndTheNextStartResumes() throws Exception {
+        Path pid = checkout.resolve("pid");
+        assertThat(gantry("quickstart", "exit 0", "echo $$ >'%s'; exec sleep 300".formatted(pid)))
+                .isZero();
+        Await.seconds(60).until("a cache is being made", () -> pid.toFile().length() > 0);
+        Path executable = Path.of("/proc", Files.readString(pid).strip(), "exe");
+        assertThat(executable).exists();
+
+        assertThat(gantry("down", "exit 0", "")).isZero();
+        Await.seconds(60).until("its process has ended", () -> !Files.exists(executable));
+
         assertThat(quickstart("exit 0")).isZero();
         Await.seconds(60)
                 .until(
