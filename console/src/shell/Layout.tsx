@@ -11,11 +11,10 @@ import {
 } from "@mantine/core";
 import { useDisclosure } from "@mantine/hooks";
 import { Moon, Sun } from "lucide-react";
-import { Fragment, Suspense } from "react";
+import { Fragment } from "react";
 import { Link, Route, Switch, useLocation } from "wouter";
 import type { Session } from "../api/session";
 import { Empty } from "../components/DataTable";
-import { Loading } from "../components/Loaded";
 import { Page } from "../components/Page";
 import { Account, RegionChooser } from "./Account";
 import { ConnectionNotice } from "./ConnectionNotice";
@@ -88,18 +87,17 @@ export function Layout({ session }: { session: Session }) {
             </AppShell.Navbar>
             <AppShell.Main>
                 <ConnectionNotice />
-                <Suspense fallback={<Loading />}>
-                    <Switch>
-                        {Object.entries(PAGES).map(([path, page]) => (
-                            <Route key={path} path={path} component={page} />
-                        ))}
-                        <Route>
-                            <Page title="Page not found">
-                                <Empty>The console has no page at this address.</Empty>
-                            </Page>
-                        </Route>
-                    </Switch>
-                </Suspense>
+
+                <Switch>
+                    {Object.entries(PAGES).map(([path, page]) => (
+                        <Route key={path} path={path} component={page} />
+                    ))}
+                    <Route>
+                        <Page title="Page not found">
+                            <Empty>The console has no page at this address.</Empty>
+                        </Page>
+                    </Route>
+                </Switch>
             </AppShell.Main>
         </AppShell>
     );

@@ -23,7 +23,8 @@ import {
     TextSearch,
     type LucideIcon,
 } from "lucide-react";
-import { lazy, type ComponentType } from "react";
+import type { ComponentType } from "react";
+import { lazy } from "./lazy";
 
 export const NAVIGATION: Record<string, [label: string, path: string, icon: LucideIcon][]> = {
     Run: [

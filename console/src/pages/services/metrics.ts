@@ -19,6 +19,8 @@ export interface ChartSpec {
     unit: string;
     /** Counts are shown as a rate, and are 0 where there is no sample. */
     perMinute?: boolean;
+    /** Rounds a rate that stands for a number of things. */
+    whole?: boolean;
     /** Each line is the sum of its metrics. */
     lines: { label: string; color: string; stat: string; metrics: Metric[] }[];
 }
@@ -63,7 +65,7 @@ export function chartsOf(ClusterName: string, ServiceName: string, pairs: Routin
     return [
         utilization("CPU", "CPUUtilization"),
         utilization("Memory", "MemoryUtilization"),
-        { title: "Task count", unit: "", perMinute: true, lines: [tasks] },
+        { title: "Task count", unit: "", perMinute: true, whole: true, lines: [tasks] },
         { title: "Requests per minute", unit: "", perMinute: true, lines: [count("All", "#5c7cfa", "RequestCount")] },
         { title: "Errors per minute", unit: "", perMinute: true, lines: errors },
     ].filter((chart) => chart.lines[0]?.metrics.length);
@@ -85,18 +87,18 @@ export async function readCharts(charts: ChartSpec[], [length, Period]: [number,
             ),
         ),
     });
-    const rate = (sum: number) => Math.round((sum * 600) / Period) / 10;
-    const values = (prefix: string, perMinute = false) => {
+    const rate = (sum: number, steps: number) => Math.round((sum * 60 * steps) / Period) / steps;
+    const values = (prefix: string, { perMinute, whole }: ChartSpec) => {
         const sums = new Map<number, number>();
         for (const result of MetricDataResults.filter((each) => each.Id?.startsWith(prefix))) {
             result.Timestamps?.forEach((at, i) => sums.set(at, (sums.get(at) ?? 0) + (result.Values?.[i] ?? 0)));
         }
-        return times.map((at) => (perMinute ? rate(sums.get(at) ?? 0) : (sums.get(at) ?? null)));
+        return times.map((at) => (perMinute ? rate(sums.get(at) ?? 0, whole ? 1 : 10) : (sums.get(at) ?? null)));
     };
-    return charts.map(({ title, unit, perMinute, lines }, c) => ({
-        label: title,
-        unit,
+    return charts.map((chart, c) => ({
+        label: chart.title,
+        unit: chart.unit,
         times,
-        lines: lines.map(({ label, color }, l) => ({ label, color, values: values(`m${c}_${l}_`, perMinute) })),
+        lines: chart.lines.map(({ label, color }, l) => ({ label, color, values: values(`m${c}_${l}_`, chart) })),
     }));
 }
