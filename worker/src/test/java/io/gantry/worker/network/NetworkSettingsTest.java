@@ -34,7 +34,8 @@ final class NetworkSettingsTest {
                         new NetworkSettings(
                                 NetworkSettings.Mode.AUTO,
                                 "192.0.2.7",
-                                8703, 1500,
+                                8703,
+                                1500,
                                 "192.0.2.192/28",
                                 null,
                                 null));
@@ -43,7 +44,8 @@ final class NetworkSettingsTest {
     @ParameterizedTest
     @CsvSource({
         "AWSVPC, enforced, other workers reach this machine",
-        "TUNNEL_MTU, 576, 1280", "TUNNEL_ADDRESS, worker1, not an IPv4 address",
+        "TUNNEL_MTU, 576, 1280",
+        "TUNNEL_ADDRESS, worker1, not an IPv4 address",
         "TUNNEL_ADDRESS, 192.0.2.7/24, not an IPv4 address",
         "TUNNEL_ADDRESS, 192.0.2.256, not an IPv4 address",
         "PUBLIC_RANGE, 192.0.2.7/24, expected a network",

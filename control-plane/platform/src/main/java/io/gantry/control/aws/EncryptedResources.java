@@ -100,6 +100,10 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
      * @param next derives the change from the current resource, or from null if there is none
      */
     public Resource<M> put(String id, Function<@Nullable Resource<M>, Change<M>> next) {
+        return context.rows().run(context, type.reference(id), () -> putInTurn(id, next));
+    }
+
+    private Resource<M> putInTurn(String id, Function<@Nullable Resource<M>, Change<M>> next) {
         Resources<M> resources = context.resources(type);
         Resource<M> updated =
                 resources.tryUpdate(id, (state, row) -> write(state, next.apply(row)));

@@ -15,13 +15,16 @@ import software.amazon.awssdk.core.SdkPojo;
 /** Gives one request its caller and the state of the caller's account and region. */
 public final class RequestContext {
     private final NodeContext node;
+    private final RowQueues rows;
     private final Caller caller;
     private final AccountRegion region;
     private final LogAccess log;
     private boolean caughtUp;
 
-    RequestContext(NodeContext node, Caller caller, AccountRegion region, LogAccess log) {
+    RequestContext(
+            NodeContext node, RowQueues rows, Caller caller, AccountRegion region, LogAccess log) {
         this.node = node;
+        this.rows = rows;
         this.caller = caller;
         this.region = region;
         this.log = log;
@@ -53,6 +56,10 @@ public final class RequestContext {
         State state = caughtUp ? log.state() : log.fresh();
         caughtUp = true;
         return state;
+    }
+
+    RowQueues rows() {
+        return rows;
     }
 
     boolean isCaughtUp() {
@@ -98,7 +105,7 @@ public final class RequestContext {
 
     /** The context for a further command of a request that commits several. */
     public RequestContext part(String name) {
-        var part = new RequestContext(node, caller, region, log.part(name));
+        var part = new RequestContext(node, rows, caller, region, log.part(name));
         part.caughtUp = caughtUp;
         return part;
     }

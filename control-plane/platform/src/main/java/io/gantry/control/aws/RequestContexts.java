@@ -15,17 +15,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param global whether every request uses the caller's account in the home region
  */
-public record RequestContexts(NodeContext node, boolean global) {
+public record RequestContexts(NodeContext node, boolean global, RowQueues rows) {
+    public RequestContexts(NodeContext node, boolean global) {
+        this(node, global, new RowQueues());
+    }
+
     public RequestContext reading(Caller caller) {
         AccountRegion region = regionOf(caller);
         return new RequestContext(
-                node, caller, region, LogAccess.reading(target(caller, region), caller));
+                node, rows, caller, region, LogAccess.reading(target(caller, region), caller));
     }
 
     /** See {@link LogAccess#writing}. */
     public RequestContext writing(Caller caller, AccountRegion region, @Nullable Token call) {
         return new RequestContext(
-                node, caller, region, LogAccess.writing(target(caller, region), call));
+                node, rows, caller, region, LogAccess.writing(target(caller, region), call));
     }
 
     public AccountRegion regionOf(Caller caller) {

@@ -32,6 +32,9 @@ public final class CommitNotices {
     private final Set<LogAppender> appenders = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
+    /** Used on the loop only. */
+    private Timers.Timer repetition = () -> {};
+
     public CommitNotices(Timers loop) {
         this.loop = loop;
     }
@@ -83,12 +86,16 @@ public final class CommitNotices {
 
     private void tellSoon() {
         if (scheduled.compareAndSet(false, true)) {
-            loop.run(() -> tell(FIRST));
+            loop.run(
+                    () -> {
+                        scheduled.set(false);
+                        repetition.cancel();
+                        tell(FIRST);
+                    });
         }
     }
 
     private void tell(Duration waited) {
-        scheduled.set(false);
         boolean all = true;
         for (LogAppender appender : appenders()) {
             FollowerInfo follower = appender.getFollower();
@@ -101,8 +108,8 @@ public final class CommitNotices {
         }
         // One that is still writing the entries has to hear of it later.
         Duration next = waited.multipliedBy(2);
-        if (!all && next.compareTo(LONGEST) < 0 && scheduled.compareAndSet(false, true)) {
-            loop.after(next, () -> tell(next));
+        if (!all && next.compareTo(LONGEST) < 0) {
+            repetition = loop.after(next, () -> tell(next));
         }
     }
 }
