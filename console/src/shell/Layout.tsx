@@ -87,7 +87,6 @@ export function Layout({ session }: { session: Session }) {
             </AppShell.Navbar>
             <AppShell.Main>
                 <ConnectionNotice />
-
                 <Switch>
                     {Object.entries(PAGES).map(([path, page]) => (
                         <Route key={path} path={path} component={page} />

@@ -5,6 +5,7 @@ import io.gantry.common.config.Settings;
 import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.ShortText;
+import io.gantry.worker.network.NetworkSettings;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
  * @param nodes how many nodes founded the control plane
  * @param names of the nodes that it has now
  * @param region that it is founded with, and that its workers are in
+ * @param jumboFrames false if an earlier release founded it, because all workers need the same MTU
  */
 public record Installation(
         Layout layout,
@@ -33,7 +35,8 @@ public record Installation(
         int workers,
         EngineKind engine,
         List<String> names,
-        String region) {
+        String region,
+        boolean jumboFrames) {
     /** The cluster of this machine's workers. */
     public static final String CLUSTER = "default";
 
@@ -54,7 +57,7 @@ public record Installation(
 
     /** As it is when it is founded. */
     public Installation(Layout layout, int port, int nodes, int workers, EngineKind engine) {
-        this(layout, port, nodes, workers, engine, founders(nodes), chosenRegion());
+        this(layout, port, nodes, workers, engine, founders(nodes), chosenRegion(), true);
     }
 
     private static String chosenRegion() {
@@ -92,7 +95,8 @@ public record Installation(
                                 written.integer("WORKERS", 2, 0, 50),
                                 written.choice("ENGINE", EngineKind.class, EngineKind.DOCKER),
                                 names(written),
-                                written.region("REGION", chosenRegion())));
+                                written.region("REGION", chosenRegion()),
+                                written.flag("JUMBO_FRAMES", false)));
     }
 
     private static List<String> names(Settings written) {
@@ -105,19 +109,20 @@ public record Installation(
         var more = new ArrayList<>(names);
         more.add(name);
         more.sort(Comparator.comparingInt(each -> node(each).port()));
-        return new Installation(layout, port, nodes, workers, engine, more, region);
+        return new Installation(layout, port, nodes, workers, engine, more, region, jumboFrames);
     }
 
     /** With a single node, as a recovered control plane has it. */
     public Installation only(String name) {
-        return new Installation(layout, port, nodes, workers, engine, List.of(name), region);
+        return new Installation(
+                layout, port, nodes, workers, engine, List.of(name), region, jumboFrames);
     }
 
     /** With a node less. */
     Installation without(String name) {
         var less = new ArrayList<>(names);
         less.remove(name);
-        return new Installation(layout, port, nodes, workers, engine, less, region);
+        return new Installation(layout, port, nodes, workers, engine, less, region, jumboFrames);
     }
 
     /** A node of the control plane, present or not: each has ports of its own. */
@@ -149,13 +154,14 @@ public record Installation(
                 members: %s
                 region: %s
                 """
-                        .formatted(
-                                port,
-                                nodes,
-                                workers,
-                                engineName(),
-                                String.join(",", names),
-                                region));
+                                .formatted(
+                                        port,
+                                        nodes,
+                                        workers,
+                                        engineName(),
+                                        String.join(",", names),
+                                        region)
+                        + (jumboFrames ? "jumbo-frames: true\n" : ""));
         members().forEach(this::saveConfig);
     }
 
@@ -313,7 +319,12 @@ public record Installation(
   public-range: %s
   balancer-range: %s
   """
-                .formatted(Member.HOST, tunnelPort(worker), publicRange(worker), balancerRange());
+                        .formatted(
+                                Member.HOST,
+                                tunnelPort(worker),
+                                publicRange(worker),
+                                balancerRange())
+                + (jumboFrames ? "tunnel-mtu: " + NetworkSettings.MAX_TUNNEL_MTU + '\n' : "");
     }
 
     static int tunnelPort(Member worker) {

@@ -6,6 +6,7 @@ import io.gantry.launcher.local.Member.Kind;
 import io.gantry.launcher.text.Failure;
 import io.gantry.launcher.text.Patience;
 import io.gantry.launcher.text.ShortText;
+import io.gantry.worker.network.NetworkSettings;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -136,6 +137,9 @@ public record LocalMachines(Installation installation, Supervisor supervisor) {
         settings.put("awsvpc", "auto");
         settings.put("tunnel-address", Member.HOST);
         settings.put("tunnel-port", Installation.tunnelPort(machine));
+        if (installation.jumboFrames()) {
+            settings.put("tunnel-mtu", NetworkSettings.MAX_TUNNEL_MTU);
+        }
         settings.put("public-range", "127.%d.%d.0/24".formatted(130 + block / 256, block % 256));
         settings.put(
                 "attributes",

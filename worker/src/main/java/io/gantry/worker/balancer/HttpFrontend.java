@@ -150,7 +150,6 @@ final class HttpFrontend implements Frontend {
             return;
         }
         Sockets.delayShutdown(connection, SHUTDOWN_DELAY);
-
         var client = new ClientConnection(this, connection);
         clients.put(connection, client);
         balancer.timed.add(client);

@@ -27,10 +27,6 @@ public final class DataPlaneProcess {
                     "-Xmn12m",
                     "-Xmx512m",
                     "-XX:+UseSerialGC",
-                    // Less inlining shortens the slow time after a start.
-                    "-XX:FreqInlineSize=60",
-                    "-XX:MaxInlineLevel=6",
-                    "-XX:InlineSmallCode=800",
                     "-XX:+UseCompactObjectHeaders",
                     "-XX:+ExitOnOutOfMemoryError",
                     "-XX:TrimNativeHeapInterval=5000",
@@ -134,7 +130,6 @@ public final class DataPlaneProcess {
         command.add("setsid");
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_OPTIONS);
-
         command.addAll(cacheOptions());
         command.add(build);
         command.add("-Dgantry.log=" + files.log());

@@ -18,7 +18,6 @@ public final class HostNetwork {
             "security groups and route tables are not enforced, and private addresses are not reachable";
 
     static final int VXLAN_OVERHEAD_BYTES = 50;
-
     private static final Pattern NAME_SERVER =
             Pattern.compile("(?m)^[ \\t]*nameserver[ \\t]+([0-9]+(\\.[0-9]+){3})(?![0-9:.])");
 

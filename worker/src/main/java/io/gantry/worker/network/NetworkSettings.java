@@ -27,7 +27,7 @@ public record NetworkSettings(
     private static final int ETHERNET_MTU = 1_500;
 
     /** Gives tasks the MTU that they have in AWS. */
-    private static final int MAX_TUNNEL_MTU = 9_001 + HostNetwork.VXLAN_OVERHEAD_BYTES;
+    public static final int MAX_TUNNEL_MTU = 9_001 + HostNetwork.VXLAN_OVERHEAD_BYTES;
 
     /** How the worker runs tasks in network mode awsvpc. */
     public enum Mode {
@@ -50,16 +50,11 @@ public record NetworkSettings(
         if (mode == Mode.DISABLED && settings.raw("DNS_LISTENER") != null) {
             settings.refuse("DNS_LISTENER", "needs the setting awsvpc, which is disabled");
         }
-        String own = address == null ? "127.0.0.1" : address;
         return new NetworkSettings(
                 mode,
-                own,
+                address == null ? "127.0.0.1" : address,
                 settings.integer("TUNNEL_PORT", DEFAULT_TUNNEL_PORT, 1, 65_535),
-                settings.integer(
-                        "TUNNEL_MTU",
-                        own.startsWith("127.") ? MAX_TUNNEL_MTU : ETHERNET_MTU,
-                        MIN_TUNNEL_MTU,
-                        MAX_TUNNEL_MTU),
+                settings.integer("TUNNEL_MTU", ETHERNET_MTU, MIN_TUNNEL_MTU, MAX_TUNNEL_MTU),
                 read(settings, "PUBLIC_RANGE", NetworkSettings::range),
                 read(settings, "BALANCER_RANGE", NetworkSettings::balancerRange),
                 read(settings, "DNS_LISTENER", DnsListener::parse));

@@ -22,6 +22,9 @@ final class RouterRules {
     private static final int TCP = 6;
     private static final int UDP = 17;
 
+    /** Keeps jumbo frames inside the VPC, without relying on path MTU discovery. */
+    private static final int MAX_OUTSIDE_SEGMENT_BYTES = 1_410;
+
     private static final String DECLARATIONS =
             """
             table ip vpc {
@@ -74,6 +77,11 @@ final class RouterRules {
             }
         }
         rules.balancers(view);
+        for (String direction : List.of("iifname", "oifname")) {
+            rules.script.append(
+                    "insert rule ip vpc egress %s \"up0\" tcp flags & syn == syn tcp option maxseg size set %d\n"
+                            .formatted(direction, MAX_OUTSIDE_SEGMENT_BYTES));
+        }
         if (!view.peered().isEmpty()) {
             rules.peerings(view);
         }

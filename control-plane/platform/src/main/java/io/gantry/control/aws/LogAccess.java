@@ -116,11 +116,17 @@ public final class LogAccess {
 
     /** Sleeps; returns false if the node is closing. */
     public boolean pause(long millis) {
+        var _ = awaitAtMost(new CompletableFuture<>(), Duration.ofMillis(millis));
+        return !Thread.currentThread().isInterrupted();
+    }
+
+    /** Whether a future that cannot fail completes in time. */
+    boolean awaitAtMost(CompletableFuture<?> future, Duration limit) {
         try {
-            target.waiting().await(new CompletableFuture<>(), millis, TimeUnit.MILLISECONDS);
+            target.waiting().await(future, limit.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException elapsed) {
-            return true;
+            return false;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return false;

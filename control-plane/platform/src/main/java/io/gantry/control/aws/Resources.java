@@ -76,13 +76,21 @@ public final class Resources<M> {
         if (row == null || context.isCaughtUp()) {
             return null;
         }
-        Command command;
+        Reply reply;
         try {
-            command = derive.apply(state, row);
-        } catch (AwsServiceException | WireException perhapsStale) {
+            Command command = derive.apply(state, row);
+            if (!row.equals(type.find(context.log().state(), id))) {
+                return null;
+            }
+            reply = context.log().commit(command);
+        } catch (AwsServiceException perhapsStale) {
+            if (NodeCalls.isRetryable(perhapsStale)) {
+                throw perhapsStale;
+            }
+            return null;
+        } catch (WireException perhapsStale) {
             return null;
         }
-        Reply reply = context.log().commit(command);
         context.markCaughtUp();
         return reply instanceof Reply.Rejected ? null : stored(reply);
     }

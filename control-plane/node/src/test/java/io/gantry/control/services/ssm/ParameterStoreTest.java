@@ -15,7 +15,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
@@ -280,5 +283,21 @@ class ParameterStoreTest {
             node.log.lagging = old;
             assertThat(ssm.putParameter(plain.overwrite(overwrite).build()).version()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void concurrentWritesOfOneParameterTakeOneCommandEach() {
+        put("p", "v");
+        var commands = new AtomicInteger();
+        node.log.observer = _ -> commands.incrementAndGet();
+
+        List<Long> versions =
+                Stream.generate(() -> "v")
+                        .limit(40)
+                        .gather(Gatherers.mapConcurrent(4, value -> put("p", value)))
+                        .toList();
+
+        assertThat(versions).doesNotHaveDuplicates().contains(2L, 41L);
+        assertThat(commands).hasValue(40);
     }
 }
