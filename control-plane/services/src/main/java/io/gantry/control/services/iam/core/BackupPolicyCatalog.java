@@ -9,7 +9,12 @@ final class BackupPolicyCatalog {
     private static final String DESCRIBE =
             "ec2:DescribeVolumes DescribeSnapshots DescribeTags DescribeAvailabilityZones elasticfilesystem:DescribeFileSystems DescribeTags"
                     + " rds:DescribeDBInstances DescribeDBSnapshots ListTagsForResource";
-    private static final Allow LIST_RESOURCES = Allow.of(DESCRIBE, "iam:ListRoles GetRole");
+    private static final Allow LIST_RESOURCES =
+            Allow.of(
+                    DESCRIBE,
+                    "iam:ListRoles GetRole dynamodb:ListBackups ListTables",
+                    "rds:DescribeDBEngineVersions DescribeOptionGroups DescribeOrderableDBInstanceOptions DescribeDBSubnetGroups",
+                    "DescribeDBClusters DescribeDBClusterSnapshots DescribeDBParameterGroups DescribeDBClusterParameterGroups");
     private static final Allow PASS_ROLE =
             Allow.of("iam:PassRole")
                     .on("arn:aws:iam::*:role/*AwsBackup* arn:aws:iam::*:role/*AWSBackup*")

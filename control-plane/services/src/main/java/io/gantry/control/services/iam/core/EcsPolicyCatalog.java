@@ -61,6 +61,7 @@ final class EcsPolicyCatalog {
                         "DescribeLoadBalancers DescribeRules DescribeTargetGroups",
                         "events:DeleteRule DescribeRule ListRuleNamesByTarget ListTargetsByRule PutRule PutTargets RemoveTargets",
                         "iam:ListAttachedRolePolicies ListInstanceProfiles ListRoles",
+                        "lambda:ListFunctions",
                         "logs:CreateLogGroup DescribeLogGroups FilterLogEvents",
                         "route53:CreateHostedZone DeleteHostedZone GetHealthCheck GetHostedZone ListHostedZonesByName",
                         "servicediscovery:CreatePrivateDnsNamespace CreateService DeleteService GetNamespace",

@@ -110,7 +110,11 @@ final class GeneralPolicyCatalog {
                         "SecretsManagerReadWrite",
                         Allow.of(
                                 "secretsmanager:* ec2:DescribeSecurityGroups DescribeSubnets DescribeVpcs",
-                                "kms:DescribeKey ListAliases ListKeys")),
+                                "kms:DescribeKey ListAliases ListKeys",
+                                "lambda:ListFunctions rds:DescribeDBClusters DescribeDBInstances"),
+                        Allow.of(
+                                        "lambda:AddPermission CreateFunction GetFunction InvokeFunction UpdateFunctionConfiguration")
+                                .on("arn:aws:lambda:*:*:function:SecretsManager*")),
                 policy(
                         "AmazonEC2ContainerRegistryPullOnly",
                         Allow.of(
