@@ -61,7 +61,13 @@ final class HostFlushTest {
                     .begin();
             var settings =
                     new NetworkSettings(
-                            NetworkSettings.Mode.ENFORCED, "192.0.2.1", PORT, 1500, null, null, null);
+                            NetworkSettings.Mode.ENFORCED,
+                            "192.0.2.1",
+                            PORT,
+                            1500,
+                            null,
+                            null,
+                            null);
             try (var networks = new VpcNetworks(settings, directory, () -> 51_679)) {
                 hostBalancer(networks);
                 String before = host.run(DESCRIBE, "sh");

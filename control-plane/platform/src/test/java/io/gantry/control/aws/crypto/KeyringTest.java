@@ -1,7 +1,5 @@
 package io.gantry.control.aws.crypto;
 
-import java.nio.file.attribute.FileTime;
-import java.util.concurrent.TimeUnit;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,12 +85,20 @@ class KeyringTest {
         }
     }
 
-@Test void aReplacedOrDeletedKeyFileTakesEffectAtOnce() throws IOException {
-Path path = directory.resolve("a"); var file = new KeyFile(path);
-for (int day = 1; day <= 2; day++) {
-String key = EncryptionKey.generate().encoded();
-Files.setLastModifiedTime(Files.writeString(path, key), FileTime.from(day, TimeUnit.DAYS));
-assertThat(file.read()).isSameAs(file.read()).extracting(EncryptionKey::encoded).containsExactly(key);
-}
-Files.delete(path); assertThat(file.read()).isEmpty(); }
+    @Test
+    void aReplacedOrDeletedKeyFileTakesEffectAtOnce() throws IOException {
+        Path path = directory.resolve("a");
+        var file = new KeyFile(path);
+        for (int day = 1; day <= 2; day++) {
+            String key = EncryptionKey.generate().encoded();
+            Files.setLastModifiedTime(
+                    Files.writeString(path, key), FileTime.from(day, TimeUnit.DAYS));
+            assertThat(file.read())
+                    .isSameAs(file.read())
+                    .extracting(EncryptionKey::encoded)
+                    .containsExactly(key);
+        }
+        Files.delete(path);
+        assertThat(file.read()).isEmpty();
+    }
 }
