@@ -1,5 +1,6 @@
 package io.gantry.system;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -8,6 +9,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What was just built as users get it: with a Java runtime of its own, and class caches. */
@@ -16,7 +19,7 @@ public final class PackedProgram {
 
     private PackedProgram() {}
 
-    /** The content of the tar.gz, assembled once for all tests of a run, and never archived. */
+    /** The content of the tar.gz, assembled again only if the program has changed. */
     public static synchronized Path directory() {
         if (assembled == null) {
             try {
@@ -33,11 +36,15 @@ public final class PackedProgram {
 
     private static Path assemble(Path program) throws IOException, InterruptedException {
         Path parent = program.getParent();
-        run("rm", "-rf", parent.toString());
-        Files.createDirectory(parent);
         Path java = Path.of(System.getProperty("java.home"));
         Path built = Path.of(System.getProperty("gantry.distribution"));
         Path script = Path.of("package/assemble.sh").toAbsolutePath();
+        Path complete = parent.resolve(digest(built, script.getParent(), java.resolve("release")));
+        if (Files.exists(complete)) {
+            return program;
+        }
+        run("rm", "-rf", parent.toString());
+        Files.createDirectory(parent);
         GantryScript.Result result =
                 new GantryScript(
                                 parent,
@@ -47,7 +54,20 @@ public final class PackedProgram {
                                 Map.of("JAVA_HOME", java.toString()))
                         .runScript(script, built.toString(), program.toString());
         assertThat(result.code()).as(result.output()).isZero();
+        Files.createFile(complete);
         return program;
+    }
+
+    private static String digest(Path... roots) throws IOException {
+        var listing = new StringBuilder();
+        for (Path root : roots) {
+            try (Stream<Path> files = Files.walk(root)) {
+                for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                    listing.append(file).append(UUID.nameUUIDFromBytes(Files.readAllBytes(file)));
+                }
+            }
+        }
+        return UUID.nameUUIDFromBytes(listing.toString().getBytes(UTF_8)).toString();
     }
 
     /** Makes the tar.gz with {@code gantry package}, and unpacks it below {@code parent}. */
