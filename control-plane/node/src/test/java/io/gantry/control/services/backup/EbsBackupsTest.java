@@ -15,6 +15,9 @@ import software.amazon.awssdk.services.backup.model.RestoreJobStatus;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import software.amazon.awssdk.services.cloudwatch.model.Datapoint;
 import software.amazon.awssdk.services.cloudwatch.model.Dimension;
+import software.amazon.awssdk.services.ecs.EcsClient;
+import software.amazon.awssdk.services.ecs.model.Attribute;
+import software.amazon.awssdk.services.ecs.model.Resource;
 import software.amazon.awssdk.services.resourcegroupstaggingapi.ResourceGroupsTaggingApiClient;
 
 final class EbsBackupsTest extends BackupFixture {
@@ -210,5 +213,44 @@ final class EbsBackupsTest extends BackupFixture {
         pass(5);
         assertThat(job(id).statusMessage()).contains("ec2:CreateSnapshot");
         assertThat(restoreJob(restore).statusMessage()).contains("ec2:CreateVolume");
+    }
+
+    @Test
+    void aVolumeIsRestoredAfterItsZoneHasGoneWithItsWorkers() {
+        EcsClient ecs = node.client(EcsClient.builder());
+        ecs.createCluster();
+        Attribute rack = Attribute.builder().name("ecs.availability-zone").value("rack1").build();
+        String worker =
+                ecs.registerContainerInstance(
+                                r ->
+                                        r.attributes(rack)
+                                                .totalResources(resource("CPU"), resource("MEMORY"))
+                                                .instanceIdentityDocument(
+                                                        "{\"instanceId\":\"i-1\"}"))
+                        .containerInstance()
+                        .containerInstanceArn();
+        String id = ec2.createVolume(r -> r.availabilityZone("rack1").size(1)).volumeId();
+        String job = startBackup(volume.replace(idOf(volume), id));
+        pass(5);
+        String point = job(job).recoveryPointArn();
+        assertThat(restoredZone(point)).isEqualTo("rack1");
+
+        ecs.deregisterContainerInstance(r -> r.containerInstance(worker));
+        assertThat(restoredZone(point)).isEqualTo("us-east-1a");
+        String mistyped = startRestore(point, Map.of("availabilityZone", "rack2"));
+        pass(5);
+        assertThat(restoreJob(mistyped).statusMessage()).contains("Invalid availability zone");
+    }
+
+    private String restoredZone(String point) {
+        String restore = startRestore(point, Map.of());
+        pass(5);
+        assertThat(restoreJob(restore).statusMessage()).isNull();
+        String id = idOf(restoreJob(restore).createdResourceArn());
+        return ec2.describeVolumes(r -> r.volumeIds(id)).volumes().getFirst().availabilityZone();
+    }
+
+    private static Resource resource(String name) {
+        return Resource.builder().name(name).type("INTEGER").integerValue(1024).build();
     }
 }

@@ -365,6 +365,8 @@ class ServiceVolumesTest extends EbsFixture {
                                         n -> n.awsvpcConfiguration(a -> a.subnets(subnet))));
         pass(5);
         assertThat(worker.disk.values()).containsExactly("x");
+        assertThat(westEc2.describeVolumes().volumes().getFirst().availabilityZone())
+                .isEqualTo(westEc2.describeSubnets().subnets().getFirst().availabilityZone());
         westEc2.createSnapshot(
                 r -> r.volumeId(westEc2.describeVolumes().volumes().getFirst().volumeId()));
         assertThat(run(1, v -> v.sizeInGiB(1)).tasks()).isEmpty();

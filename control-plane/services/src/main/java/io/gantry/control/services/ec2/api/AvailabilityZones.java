@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import software.amazon.awssdk.services.ec2.model.AvailabilityZone;
 import software.amazon.awssdk.services.ec2.model.AvailabilityZoneOptInStatus;
 import software.amazon.awssdk.services.ec2.model.AvailabilityZoneState;
@@ -55,10 +54,8 @@ record AvailabilityZones(InstanceSource source) {
                 .filter(Objects::nonNull)
                 .sorted()
                 .forEach(known::add);
-        // Files name zones up to f, which the largest region has.
-        names.stream()
-                .filter(name -> name.matches(Pattern.quote(region) + "[d-f]"))
-                .forEach(known::add);
+
+        names.stream().filter(name -> Zones.isAlwaysValid(region, name)).forEach(known::add);
         requireKnown(names, known);
         requireKnown(ids, known.stream().map(name -> Zones.idOf(region, name)).toList());
         return known.stream()

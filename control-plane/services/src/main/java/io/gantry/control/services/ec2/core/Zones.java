@@ -21,4 +21,9 @@ public final class Zones {
                 region.replaceAll("-(?:([ns])(?:or|ou)th(?=east|west))?([a-z])[a-z]*-", "$1$2");
         return brief + "-az" + (letter.charAt(0) - 'a' + 1);
     }
+
+    /** Files name zones up to f, which the largest region has. */
+    public static boolean isAlwaysValid(String region, String zone) {
+        return zone.startsWith(region) && zone.substring(region.length()).matches("[a-f]");
+    }
 }

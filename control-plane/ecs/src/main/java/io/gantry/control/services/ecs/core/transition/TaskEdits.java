@@ -243,7 +243,13 @@ final class TaskEdits {
             footprint =
                     footprint.with(
                             new VolumeEdits(edit)
-                                    .attach(cluster, start.task(), worker, volume, choice));
+                                    .attach(
+                                            cluster,
+                                            start.task(),
+                                            worker,
+                                            attachment,
+                                            volume,
+                                            choice));
         }
         var origin =
                 new TaskOrigin(

@@ -14,6 +14,7 @@ import io.gantry.control.services.ec2.core.Ec2Ids;
 import io.gantry.control.services.ecs.core.capacity.Capacity;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import io.gantry.control.services.ecs.core.state.GantryTag;
+import io.gantry.control.services.ecs.core.state.InterfaceAttachment;
 import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.ServiceVolumes;
@@ -30,6 +31,8 @@ import software.amazon.awssdk.services.ecs.model.Tag;
 
 /** Attaches and releases the EBS volumes of tasks. */
 final class VolumeEdits {
+    private static final int TASK_ZONE_LEVEL = 3;
+
     private final Transaction edit;
 
     VolumeEdits(Transaction edit) {
@@ -38,11 +41,16 @@ final class VolumeEdits {
 
     /** Attaches the volume that the {@link VolumeSelector} has chosen for the worker. */
     TaskVolume attach(
-            String cluster, TaskId task, Worker worker, TaskVolume wanted, Choice choice) {
+            String cluster,
+            TaskId task,
+            Worker worker,
+            @Nullable InterfaceAttachment network,
+            TaskVolume wanted,
+            Choice choice) {
         ServiceKey service = wanted.service();
         Resource<EbsVolume> row =
                 choice.stored() == null
-                        ? create(cluster, task, worker, wanted, choice.volume())
+                        ? create(cluster, task, zone(worker, network), wanted, choice.volume())
                         : choice.stored();
         Resource<EbsSnapshot> restore = choice.restore();
         if (restore != null && service != null) {
@@ -66,11 +74,19 @@ final class VolumeEdits {
                 deleted);
     }
 
+    /** The zone that the task shows. That of a worker in the pool may be of another region. */
+    private String zone(Worker worker, @Nullable InterfaceAttachment network) {
+        if (network != null && edit.tx.level() >= TASK_ZONE_LEVEL) {
+            return network.zone();
+        }
+        String region = Check.present(edit.tx.realm(), "realm").region();
+        return worker.attributes().getOrDefault(Capacity.ZONE_ATTRIBUTE, region + 'a');
+    }
+
     private Resource<EbsVolume> create(
-            String cluster, TaskId task, Worker worker, TaskVolume wanted, EbsVolume volume) {
+            String cluster, TaskId task, String zone, TaskVolume wanted, EbsVolume volume) {
         InstallationIdentity realm = Check.present(edit.tx.realm(), "realm");
-        String zone =
-                worker.attributes().getOrDefault(Capacity.ZONE_ATTRIBUTE, realm.region() + 'a');
+
         return Resource.of(
                         Ec2Ids.derive("vol", task.toString()),
                         new EbsVolume(
