@@ -9,11 +9,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,19 +65,8 @@ final class EventBridgeIT {
                                                             .asString()
                                                             .equals("events-rule/job")));
             shared.killLeader();
-            Await.PROCESSES.until(
-                    "three stopped tasks",
-                    () ->
-                            taskEvents()
-                                            .filter(
-                                                    task ->
-                                                            task.path("lastStatus")
-                                                                    .asString()
-                                                                    .equals("STOPPED"))
-                                            .count()
-                                    >= 3);
-
-            assertThat(messages("jobs")).containsExactlyInAnyOrder("rule", "schedule", "schedule");
+            assertRunsOnceAMinute("rule");
+            assertRunsOnceAMinute("schedule");
             taskEvents()
                     .collect(
                             Collectors.groupingBy(
@@ -93,6 +86,34 @@ final class EventBridgeIT {
         } finally {
             hook.stop(0);
         }
+    }
+
+    /** Waits for a second run, and for one log line from each run. */
+    private void assertRunsOnceAMinute(String command) {
+        List<Instant> runs =
+                Await.PROCESSES.value(
+                        "two logged runs of the " + command,
+                        () -> {
+                            List<Instant> stopped = stoppedRuns(command);
+                            int logged = Collections.frequency(messages("jobs"), command);
+                            return logged >= 2 && logged == stopped.size() ? stopped : null;
+                        });
+        assertThat(runs)
+                .map(run -> Duration.between(runs.getFirst(), run).plusSeconds(30).toMinutes())
+                .isEqualTo(LongStream.range(0, runs.size()).boxed().toList());
+    }
+
+    private List<Instant> stoppedRuns(String command) {
+        return taskEvents()
+                .filter(task -> task.path("lastStatus").asString().equals("STOPPED"))
+                .filter(
+                        task ->
+                                task.at("/overrides/containerOverrides/0/command/0")
+                                        .asString()
+                                        .equals(command))
+                .map(task -> Instant.parse(task.path("createdAt").asString()))
+                .sorted()
+                .toList();
     }
 
     private HttpServer startWebhook() throws IOException {
