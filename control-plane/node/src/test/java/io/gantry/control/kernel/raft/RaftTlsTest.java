@@ -6,6 +6,7 @@ import io.gantry.common.net.TestPorts;
 import io.gantry.common.time.Await;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.transport.ChannelTls;
+import io.gantry.control.kernel.raft.transport.LocalHandshake;
 import io.gantry.control.kernel.raft.transport.PeerConnections;
 import io.gantry.control.kernel.tls.CertificateAuthority;
 import io.gantry.control.kernel.tls.CertificateAuthority.Issued;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.apache.ratis.client.impl.ClientProtoUtils;
@@ -156,6 +158,45 @@ class RaftTlsTest {
                     Group.peer(new RaftConfig.Peer("n2", "127.0.0.1", peer.getLocalPort())));
             try (Socket accepted = peer.accept()) {
                 assertThat(accepted.getInputStream().readNBytes(2)).containsExactly(0x16, 3);
+            }
+        }
+    }
+
+    @Test
+    void aPlainConnectionServesUntilItsReplacementIsReady() throws Exception {
+        var tls = NodeTls.off();
+        try (var server =
+                        new ServerSocket(TestPorts.reserve(), 5, InetAddress.getLoopbackAddress());
+                var pool = new PeerConnections("test", new ChannelTls(tls))) {
+            server.setSoTimeout(30_000);
+            var peer = Group.peer(new RaftConfig.Peer("n2", "127.0.0.1", server.getLocalPort()));
+            pool.addRaftPeers(List.of(peer));
+            var first = pool.to(peer.getId());
+            tls.update(authority, TlsMode.PREFER);
+            LocalHandshake.run(tls);
+            assertThat(pool.to(peer.getId())).isSameAs(first);
+
+            try (Socket plain = server.accept();
+                    var secure =
+                            (SSLSocket)
+                                    tls.peerContext()
+                                            .getSocketFactory()
+                                            .createSocket(server.accept(), null, true)) {
+                assertThat(pool.to(peer.getId())).isSameAs(first);
+                secure.startHandshake();
+                Await.THREADS.until("it is replaced", () -> !pool.to(peer.getId()).equals(first));
+                var _ =
+                        pool.to(peer.getId())
+                                .send(
+                                        1,
+                                        RaftNettyServerRequestProto.getDefaultInstance(),
+                                        Duration.ofSeconds(30));
+                plain.setSoTimeout(30_000);
+                secure.setSoTimeout(30_000);
+                assertThat(secure.getInputStream().read())
+                        .as("the length of an empty request")
+                        .isZero();
+                assertThat(plain.getInputStream().read()).isEqualTo(-1);
             }
         }
     }

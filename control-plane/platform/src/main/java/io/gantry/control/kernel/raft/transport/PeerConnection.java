@@ -23,6 +23,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelInitializer;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.SimpleChannelInboundHandler;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.NetUtils;
 import org.apache.ratis.util.NettyUtils;
@@ -70,9 +71,25 @@ public final class PeerConnection implements Closeable {
         }
     }
 
-    /** False once the connection has ended, or the TLS mode asks for another kind. */
+    RaftPeer peer() {
+        return peer;
+    }
+
+    /** False once the connection has ended, or the TLS mode forbids it. */
     boolean isUsable() {
-        return !closed && channel.isActive() && tls.matchesMode(channel);
+        return !closed && channel.isActive() && tls.allows(channel);
+    }
+
+    boolean matchesMode() {
+        return tls.matchesMode(channel);
+    }
+
+    /** Whether the TLS handshake, if any, succeeds. A failure or timeout closes the connection. */
+    boolean awaitHandshake() {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        return handler == null
+                ? isUsable()
+                : handler.handshakeFuture().awaitUninterruptibly().isSuccess();
     }
 
     /**

@@ -2,6 +2,7 @@ package io.gantry.control.kernel.raft.transport;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -16,29 +17,51 @@ import org.slf4j.LoggerFactory;
 public final class PeerConnections extends PeerProxyMap<PeerConnection> {
     private static final Logger log = LoggerFactory.getLogger(PeerConnections.class);
 
+    private final ChannelTls tls;
     private final EventLoopGroup loops;
+    private final Map<RaftPeerId, PeerConnection> replacements;
     private final Set<RaftPeerId> preconnecting = ConcurrentHashMap.newKeySet();
 
     public PeerConnections(String name, ChannelTls tls) {
-        this(name, tls, RpcChannels.newEventLoops(name, 1));
+        this(name, tls, RpcChannels.newEventLoops(name, 1), new ConcurrentHashMap<>());
     }
 
-    private PeerConnections(String name, ChannelTls tls, EventLoopGroup loops) {
-        super(name, peer -> new PeerConnection(peer, loops, tls));
+    private PeerConnections(
+            String name,
+            ChannelTls tls,
+            EventLoopGroup loops,
+            Map<RaftPeerId, PeerConnection> replacements) {
+        super(
+                name,
+                peer -> {
+                    PeerConnection ready = replacements.remove(peer.getId());
+                    return ready != null && ready.isUsable()
+                            ? ready
+                            : new PeerConnection(peer, loops, tls);
+                });
+        this.tls = tls;
         this.loops = loops;
+        this.replacements = replacements;
     }
 
-    /** Blocks while it connects; replaces a connection that is no longer usable. */
+    /**
+     * Blocks while it connects; replaces a connection that is no longer usable. One of an earlier
+     * TLS mode serves until its replacement is ready, because on a busy machine a handshake can
+     * outlast the election timeout.
+     */
     public PeerConnection to(RaftPeerId peer) throws IOException {
         PeerConnection known = getProxy(peer);
-        if (known.isUsable()) {
+        if (known.isUsable() && !replacements.containsKey(peer)) {
+            if (!known.matchesMode()) {
+                preconnect(known.peer());
+            }
             return known;
         }
         resetProxy(peer);
         return getProxy(peer);
     }
 
-    /** Connects in the background, unless a usable connection is open. */
+    /** Connects in the background, unless a connection of the current TLS mode is open. */
     public void preconnect(RaftPeer peer) {
         if (preconnecting.add(peer.getId())) {
             Thread.ofVirtual().start(() -> connect(peer));
@@ -48,7 +71,12 @@ public final class PeerConnections extends PeerProxyMap<PeerConnection> {
     private void connect(RaftPeer peer) {
         try {
             addRaftPeers(List.of(peer));
-            var _ = to(peer.getId());
+            if (!to(peer.getId()).matchesMode()) {
+                var replacement = new PeerConnection(peer, loops, tls);
+                if (replacement.awaitHandshake()) {
+                    replacements.put(peer.getId(), replacement);
+                }
+            }
         } catch (IOException unreachable) {
             log.atDebug().setCause(unreachable).log("peer is unreachable");
         } finally {
