@@ -54,9 +54,11 @@ public record RestoreJobApi(ResourceDrivers drivers) {
         INVALID.unless(
                 passes(request.resourceType(), point.resourceType()),
                 "The recovery point is of the resource type " + point.resourceType() + ".");
-        Map<String, String> metadata =
-                metadata(source.model().restoreMetadata(), request.metadata());
-        drivers.ofType(point.resourceType()).validateRestore(context.state(), metadata);
+        var driver = drivers.ofType(point.resourceType());
+        var defaults =
+                driver.restoreDefaults(context.state(), context.region().region(), source.model());
+        Map<String, String> metadata = metadata(defaults, request.metadata());
+        driver.validateRestore(context.state(), metadata);
         String id = BackupRequests.id(context, request.idempotencyToken(), source.id());
         RestoreJobsListMember job =
                 RestoreJobsListMember.builder()

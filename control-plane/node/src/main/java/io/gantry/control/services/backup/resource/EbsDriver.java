@@ -23,6 +23,7 @@ import io.gantry.control.services.ebs.core.EbsState;
 import io.gantry.control.services.ebs.core.EbsVolume;
 import io.gantry.control.services.ebs.core.VolumeTypes;
 import io.gantry.control.services.ec2.core.Zones;
+import io.gantry.control.services.ecs.api.instance.Ec2Instances;
 import io.gantry.control.services.iam.auth.ServiceRoles;
 import java.util.List;
 import java.util.Map;
@@ -32,15 +33,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.backup.model.BackupJob;
-import software.amazon.awssdk.services.ec2.model.AvailabilityZone;
 import software.amazon.awssdk.services.ec2.model.CreateSnapshotRequest;
 import software.amazon.awssdk.services.ec2.model.CreateSnapshotResponse;
 import software.amazon.awssdk.services.ec2.model.CreateVolumeRequest;
 import software.amazon.awssdk.services.ec2.model.CreateVolumeResponse;
 import software.amazon.awssdk.services.ec2.model.DeleteSnapshotRequest;
 import software.amazon.awssdk.services.ec2.model.DeleteSnapshotResponse;
-import software.amazon.awssdk.services.ec2.model.DescribeAvailabilityZonesRequest;
-import software.amazon.awssdk.services.ec2.model.DescribeAvailabilityZonesResponse;
 import software.amazon.awssdk.services.ec2.model.Tag;
 import software.amazon.awssdk.services.ec2.model.TagSpecification;
 import software.amazon.awssdk.services.ec2.model.Volume;
@@ -151,6 +149,22 @@ final class EbsDriver implements ResourceDriver {
         return unwanted == null ? completedFuture(List.of()) : deleteSnapshot(scope, unwanted.id());
     }
 
+    /**
+     * The original zone may have gone with its workers. The region's first zone then replaces it.
+     */
+    @Override
+    public Map<String, String> restoreDefaults(State state, String region, RecoveryPointRow point) {
+        var defaults = new TreeMap<>(point.restoreMetadata());
+        String zone = defaults.getOrDefault("availabilityZone", "");
+        if (!Zones.isAlwaysValid(region, zone)
+                && new Ec2Instances()
+                        .instances(state)
+                        .noneMatch(each -> zone.equals(each.placement().availabilityZone()))) {
+            defaults.put("availabilityZone", Zones.standard(region).getFirst());
+        }
+        return defaults;
+    }
+
     @Override
     public void validateRestore(State state, Map<String, String> metadata) {
         List.of("volumesize", "iops", "throughput").forEach(key -> number(metadata, key));
@@ -159,35 +173,6 @@ final class EbsDriver implements ResourceDriver {
     @Override
     public CompletableFuture<RestoreProgress> restore(
             Scope scope, RestoreJobRow row, RecoveryPointRow point, Supplier<Identity> role) {
-        Identity identity = role.get();
-        return restoreZone(scope, row, point)
-                .thenCompose(zone -> createVolume(scope, row, point, identity, zone));
-    }
-
-    /**
-     * The original zone may have gone with its workers. The region's first zone then replaces it.
-     */
-    private static CompletableFuture<String> restoreZone(
-            Scope scope, RestoreJobRow row, RecoveryPointRow point) {
-        String zone = Check.present(row.metadata().get("availabilityzone"), "availabilityZone");
-        if (!zone.equals(point.restoreMetadata().get("availabilityZone"))
-                || Zones.isAlwaysValid(scope.region().region(), zone)) {
-            return completedFuture(zone);
-        }
-        return scope.node()
-                .calls()
-                .call(
-                        account(scope),
-                        DescribeAvailabilityZonesRequest.builder().build(),
-                        DescribeAvailabilityZonesResponse.class,
-                        row.job().restoreJobId())
-                .thenApply(DescribeAvailabilityZonesResponse::availabilityZones)
-                .thenApply(zones -> zones.stream().map(AvailabilityZone::zoneName).toList())
-                .thenApply(names -> names.contains(zone) ? zone : names.getFirst());
-    }
-
-    private static CompletableFuture<RestoreProgress> createVolume(
-            Scope scope, RestoreJobRow row, RecoveryPointRow point, Identity role, String zone) {
         Map<String, String> metadata = row.metadata();
         String type = Check.present(metadata.get("volumetype"), "volumeType");
         String token = row.job().restoreJobId();
@@ -195,7 +180,7 @@ final class EbsDriver implements ResourceDriver {
                 CreateVolumeRequest.builder()
                         .clientToken(token)
                         .snapshotId(point.snapshotId())
-                        .availabilityZone(zone)
+                        .availabilityZone(metadata.get("availabilityzone"))
                         .volumeType(type)
                         .size(number(metadata, "volumesize"))
                         .iops(VolumeTypes.hasIops(type) ? number(metadata, "iops") : null)
@@ -206,7 +191,7 @@ final class EbsDriver implements ResourceDriver {
                         .build();
         return scope.node()
                 .calls()
-                .call(role, request, CreateVolumeResponse.class, token)
+                .call(role.get(), request, CreateVolumeResponse.class, token)
                 .thenApply(created -> new Restored(volumeArn(scope.region(), created.volumeId())));
     }
 
@@ -223,15 +208,12 @@ final class EbsDriver implements ResourceDriver {
         return scope.node()
                 .calls()
                 .call(
-                        account(scope),
+                        new ServiceRoles(AwsBackupState.SERVICE_PRINCIPAL)
+                                .ofAccount(scope.region()),
                         DeleteSnapshotRequest.builder().snapshotId(id).build(),
                         DeleteSnapshotResponse.class,
                         id)
                 .thenApply(_ -> List.of());
-    }
-
-    private static Identity account(Scope scope) {
-        return new ServiceRoles(AwsBackupState.SERVICE_PRINCIPAL).ofAccount(scope.region());
     }
 
     private static @Nullable Integer number(Map<String, String> metadata, String key) {

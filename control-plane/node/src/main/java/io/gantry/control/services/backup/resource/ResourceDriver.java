@@ -84,6 +84,12 @@ public interface ResourceDriver {
      */
     void validateRestore(State state, Map<String, String> metadata);
 
+    /** The metadata that applies where a request to restore gives none. */
+    default Map<String, String> restoreDefaults(
+            State state, String region, RecoveryPointRow point) {
+        return point.restoreMetadata();
+    }
+
     CompletableFuture<RestoreProgress> restore(
             Scope scope, RestoreJobRow job, RecoveryPointRow point, Supplier<Identity> role);
 
