@@ -20,6 +20,7 @@ import io.gantry.control.operator.OperatorRefused;
 import java.io.IOException;
 import java.text.ParseException;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class TlsSwitch {
     private static final Logger log = LoggerFactory.getLogger(TlsSwitch.class);
+
+    /** How long REQUIRE waits for Raft to replace its plain connections, before it closes them. */
+    private static final int MAX_REPLACEMENT_SECONDS = 7;
 
     private final NodeTls tls;
     private final TlsFiles files;
@@ -106,6 +110,11 @@ public final class TlsSwitch {
         if (tls.mode() == TlsMode.OFF && tls.authority() != null) {
             // Outside the lock, which reports need.
             LocalHandshake.run(tls);
+        }
+        if (tls.mode() == TlsMode.PREFER && mode == TlsMode.REQUIRE) {
+            tls.plainConnectionsClosed()
+                    .completeOnTimeout(false, MAX_REPLACEMENT_SECONDS, TimeUnit.SECONDS)
+                    .join();
         }
         changeMode(mode);
     }

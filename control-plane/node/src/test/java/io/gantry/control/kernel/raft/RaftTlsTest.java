@@ -174,7 +174,8 @@ class RaftTlsTest {
             var first = pool.to(peer.getId());
             tls.update(authority, TlsMode.PREFER);
             LocalHandshake.run(tls);
-            assertThat(pool.to(peer.getId())).isSameAs(first);
+            pool.preconnect(peer);
+            var closed = tls.plainConnectionsClosed();
 
             try (Socket plain = server.accept();
                     var secure =
@@ -183,6 +184,7 @@ class RaftTlsTest {
                                             .getSocketFactory()
                                             .createSocket(server.accept(), null, true)) {
                 assertThat(pool.to(peer.getId())).isSameAs(first);
+                assertThat(closed).isNotDone();
                 secure.startHandshake();
                 Await.THREADS.until("it is replaced", () -> !pool.to(peer.getId()).equals(first));
                 var _ =
@@ -196,6 +198,7 @@ class RaftTlsTest {
                 assertThat(secure.getInputStream().read())
                         .as("the length of an empty request")
                         .isZero();
+                closed.get(30, TimeUnit.SECONDS);
                 assertThat(plain.getInputStream().read()).isEqualTo(-1);
             }
         }

@@ -11,6 +11,9 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
@@ -38,6 +41,7 @@ public final class NodeTls {
     private final List<String> hosts;
     private final Clock clock;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final Set<CompletableFuture<?>> plainConnections = ConcurrentHashMap.newKeySet();
     private volatile TlsMode mode = TlsMode.OFF;
     private volatile @Nullable CertificateAuthority authority;
     private @Nullable Current current;
@@ -89,6 +93,22 @@ public final class NodeTls {
      */
     public void onUpdate(Runnable listener) {
         listeners.add(listener);
+    }
+
+    /** Registers a Raft connection without TLS, and returns what to run when it closes. */
+    public Runnable registerPlainConnection() {
+        var closed = new CompletableFuture<Boolean>();
+        plainConnections.add(closed);
+        return () -> {
+            plainConnections.remove(closed);
+            closed.complete(true);
+        };
+    }
+
+    /** Completes once the connections that are registered now have closed. */
+    public CompletableFuture<Boolean> plainConnectionsClosed() {
+        return CompletableFuture.allOf(plainConnections.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> true);
     }
 
     /** The names and addresses under which the node is reached. */

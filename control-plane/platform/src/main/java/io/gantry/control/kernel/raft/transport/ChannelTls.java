@@ -81,7 +81,10 @@ public final class ChannelTls {
 
     private void trackPlain(Channel channel) {
         plain.add(channel);
-        channel.closeFuture().addListener(_ -> plain.remove(channel));
+        Runnable closed = tls.registerPlainConnection();
+        channel.closeFuture()
+                .addListener(_ -> plain.remove(channel))
+                .addListener(_ -> closed.run());
         // The mode may have changed since the caller read it.
         closePlainIfRequired();
     }

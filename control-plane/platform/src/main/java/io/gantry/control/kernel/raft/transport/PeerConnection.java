@@ -71,10 +71,6 @@ public final class PeerConnection implements Closeable {
         }
     }
 
-    RaftPeer peer() {
-        return peer;
-    }
-
     /** False once the connection has ended, or the TLS mode forbids it. */
     boolean isUsable() {
         return !closed && channel.isActive() && tls.allows(channel);

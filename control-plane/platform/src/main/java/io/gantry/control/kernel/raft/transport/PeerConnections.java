@@ -51,13 +51,15 @@ public final class PeerConnections extends PeerProxyMap<PeerConnection> {
      */
     public PeerConnection to(RaftPeerId peer) throws IOException {
         PeerConnection known = getProxy(peer);
-        if (known.isUsable() && !replacements.containsKey(peer)) {
-            if (!known.matchesMode()) {
-                preconnect(known.peer());
-            }
+        if (known.isUsable() && (known.matchesMode() || !replacements.containsKey(peer))) {
             return known;
         }
-        resetProxy(peer);
+        // Of concurrent callers only the first resets, so that none closes the new connection.
+        synchronized (known) {
+            if (getProxy(peer).equals(known)) {
+                resetProxy(peer);
+            }
+        }
         return getProxy(peer);
     }
 
@@ -72,15 +74,25 @@ public final class PeerConnections extends PeerProxyMap<PeerConnection> {
         try {
             addRaftPeers(List.of(peer));
             if (!to(peer.getId()).matchesMode()) {
-                var replacement = new PeerConnection(peer, loops, tls);
-                if (replacement.awaitHandshake()) {
-                    replacements.put(peer.getId(), replacement);
-                }
+                prepareReplacement(peer);
             }
         } catch (IOException unreachable) {
             log.atDebug().setCause(unreachable).log("peer is unreachable");
         } finally {
             preconnecting.remove(peer.getId());
+        }
+    }
+
+    private void prepareReplacement(RaftPeer peer) throws IOException {
+        var replacement = new PeerConnection(peer, loops, tls);
+        if (!replacement.awaitHandshake()) {
+            log.atWarn()
+                    .addKeyValue("peer", peer.getId())
+                    .log("TLS handshake failed; the plain connection stays in use");
+        } else if (getProxy(peer.getId()).matchesMode()) {
+            replacement.close();
+        } else {
+            replacements.put(peer.getId(), replacement);
         }
     }
 
