@@ -207,6 +207,7 @@ public final class DockerRuntimeTest {
                                 new DockerConfig("1.19", "{\"StopSignal\":\"SIGUSR1\"}", null))
                         .build();
         RuntimeFacts facts = run(container);
+        awaitTrap(facts);
         runtime().stop(new AgentAction.Stop(key(container), facts.runtimeId(), 60_000));
 
         assertThat(next(AgentEvent.Exited.class).exit().code()).isEqualTo(9);
@@ -235,6 +236,7 @@ public final class DockerRuntimeTest {
         AcsContainer container =
                 shell("web", "trap 'exit 4' TERM; busybox sleep 100 & wait").build();
         RuntimeFacts facts = run(container);
+        awaitTrap(facts);
         runtime().close();
         runtime = newRuntime();
         FoundContainer found = runtime().adopt().getFirst();
@@ -303,6 +305,18 @@ public final class DockerRuntimeTest {
         Await.seconds(10)
                 .everyMillis(0)
                 .until("the volume is removed", () -> !volumeExists(volume));
+    }
+
+    /**
+     * Process 1 ignores a signal until it has a handler. The scripts set it before their first
+     * child.
+     */
+    private static void awaitTrap(RuntimeFacts facts) throws IOException {
+        try (DockerClient client = DockerConnection.open()) {
+            long pid = client.inspectContainerCmd(facts.runtimeId()).exec().getState().getPidLong();
+            ProcessHandle shell = ProcessHandle.of(pid).orElseThrow();
+            Await.PROCESSES.until("the trap is set", () -> shell.children().findAny().isPresent());
+        }
     }
 
     private static boolean volumeExists(String name) throws IOException {

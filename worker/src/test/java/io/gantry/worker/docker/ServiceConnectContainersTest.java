@@ -86,6 +86,16 @@ final class ServiceConnectContainersTest {
     @Test
     void eachBridgeContainerKeepsItsNetworkSettingsAndOnlyTheOwnAccountCallsFromTheHost()
             throws Exception {
+        assertBridgeCalls("back", List.of());
+    }
+
+    @Test
+    @Tag("not-podman")
+    void aBridgeContainerKeepsItsLinks() throws Exception {
+        assertBridgeCalls("peer", List.of("web:peer"));
+    }
+
+    private void assertBridgeCalls(String serverName, List<String> links) throws Exception {
         AcsContainer server =
                 shell("web", "echo hello >/data/index.html; exec httpd -f -p 80 -h /data")
                         .portMappings(List.of(new AcsContainer.PortMapping(80, 0, null, "tcp")))
@@ -93,8 +103,10 @@ final class ServiceConnectContainersTest {
         AcsContainer caller =
                 shell(
                                 "caller",
-                                "until wget -qO- http://peer/ 2>/dev/null; do sleep 0.1; done; wget -qO- http://back/; hostname; grep -c extra /etc/hosts; grep -c 127.0.0.9 /etc/resolv.conf; wget -qO- http://vpc/ 2>&1 | grep -o 502")
-                        .links(List.of("web:peer"))
+                                "until wget -qO- http://"
+                                        + serverName
+                                        + "/ 2>/dev/null; do sleep 0.1; done; wget -qO- http://back/; hostname; grep -c extra /etc/hosts; grep -c 127.0.0.9 /etc/resolv.conf; wget -qO- http://vpc/ 2>&1 | grep -o 502")
+                        .links(links)
                         .dockerConfig(
                                 new AcsContainer.DockerConfig(
                                         "1.19",
