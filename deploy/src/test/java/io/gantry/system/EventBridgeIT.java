@@ -67,6 +67,7 @@ final class EventBridgeIT {
             shared.killLeader();
             assertRunsOnceAMinute("rule");
             assertRunsOnceAMinute("schedule");
+            assertThat(messages("jobs")).containsOnly("rule", "schedule");
             taskEvents()
                     .collect(
                             Collectors.groupingBy(

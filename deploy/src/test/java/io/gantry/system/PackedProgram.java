@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -15,6 +16,16 @@ import org.jspecify.annotations.Nullable;
 
 /** What was just built as users get it: with a Java runtime of its own, and class caches. */
 public final class PackedProgram {
+    /** What assemble.sh reads from the repository. */
+    private static final List<String> SOURCES =
+            List.of(
+                    "package",
+                    "README.md",
+                    "../docs",
+                    "../examples/experiments",
+                    "../LICENSE",
+                    "../NOTICE");
+
     private static @Nullable Path assembled;
 
     private PackedProgram() {}
@@ -39,7 +50,7 @@ public final class PackedProgram {
         Path java = Path.of(System.getProperty("java.home"));
         Path built = Path.of(System.getProperty("gantry.distribution"));
         Path script = Path.of("package/assemble.sh").toAbsolutePath();
-        Path complete = parent.resolve(digest(built, script.getParent(), java.resolve("release")));
+        Path complete = parent.resolve(digest(built, java.resolve("release")));
         if (Files.exists(complete)) {
             return program;
         }
@@ -59,8 +70,8 @@ public final class PackedProgram {
     }
 
     private static String digest(Path... roots) throws IOException {
-        var listing = new StringBuilder();
-        for (Path root : roots) {
+        var listing = new StringBuilder().append(System.getenv("GANTRY_TRAINING"));
+        for (Path root : Stream.concat(Stream.of(roots), SOURCES.stream().map(Path::of)).toList()) {
             try (Stream<Path> files = Files.walk(root)) {
                 for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                     listing.append(file).append(UUID.nameUUIDFromBytes(Files.readAllBytes(file)));
