@@ -11,7 +11,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -41,7 +41,7 @@ public final class NodeTls {
     private final List<String> hosts;
     private final Clock clock;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final Set<CompletableFuture<?>> plainConnections = ConcurrentHashMap.newKeySet();
+    private final Map<Object, CompletableFuture<?>> plainConnections = new ConcurrentHashMap<>();
     private volatile TlsMode mode = TlsMode.OFF;
     private volatile @Nullable CertificateAuthority authority;
     private @Nullable Current current;
@@ -98,16 +98,18 @@ public final class NodeTls {
     /** Registers a Raft connection without TLS, and returns what to run when it closes. */
     public Runnable registerPlainConnection() {
         var closed = new CompletableFuture<Boolean>();
-        plainConnections.add(closed);
+        var key = new Object();
+        plainConnections.put(key, closed);
         return () -> {
-            plainConnections.remove(closed);
+            plainConnections.remove(key);
             closed.complete(true);
         };
     }
 
     /** Completes once the connections that are registered now have closed. */
     public CompletableFuture<Boolean> plainConnectionsClosed() {
-        return CompletableFuture.allOf(plainConnections.toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(
+                        plainConnections.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> true);
     }
 
