@@ -1,6 +1,7 @@
 package io.gantry.control.kernel.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.wire.Fuzzer;
 import io.gantry.common.wire.Fuzzing;
@@ -8,6 +9,7 @@ import io.gantry.control.kernel.raft.codec.LogCodec;
 import io.gantry.control.kernel.raft.codec.UndecodableException;
 import io.gantry.control.kernel.state.Schema;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -30,6 +32,17 @@ class LogCodecFuzzTest {
                 Specimens.ofAll(Schema.installed().replies()),
                 LogCodec::decodeReplies,
                 LogCodec::encodeReplies);
+    }
+
+    @Test
+    void aListInAListOfStringsIsRejected() {
+        // "ec2.changed" with the ids [["a"]], and with [["a"], "b"].
+        for (String ids : List.of("81816161", "828161616162")) {
+            byte[] reply =
+                    HexFormat.of().parseHex("016b6563322e6368616e676564bf63696473" + ids + "ff");
+            assertThatThrownBy(() -> LogCodec.decodeReplies(ByteBuffer.wrap(reply)))
+                    .isInstanceOf(UndecodableException.class);
+        }
     }
 
     private static <T> void fuzz(

@@ -104,6 +104,10 @@ final class RecordReader extends ValueDeserializer<Object> {
         var values = new @Nullable Object[members.length];
         int match = in.nextNameMatch(names);
         while (match != PropertyNameMatcher.MATCH_END_OBJECT) {
+            if (match == PropertyNameMatcher.MATCH_ODD_TOKEN) {
+                // Jackson's reader of a list of strings stops at the end of a nested list.
+                throw new UndecodableException("a malformed member of " + type.getSimpleName());
+            }
             JsonToken token = in.nextToken();
             if (match < 0) {
                 in.skipChildren();
