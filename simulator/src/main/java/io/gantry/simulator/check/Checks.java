@@ -38,6 +38,7 @@ public final class Checks {
         invariants.add(new ExitCodesAreKept());
         invariants.add(new EndedTasksStay());
         invariants.add(new CallsStartOnce());
+        invariants.add(new CallsApplyOnce());
         invariants.add(new AddressesAreUnique());
         invariants.add(new TargetsDrainFirst());
     }
