@@ -70,6 +70,7 @@ public record GantryScript(
         Process process = builder.start();
         process.getOutputStream().close();
         if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
             throw new AssertionError(command + " takes too long: " + Files.readString(output));
         }

@@ -270,6 +270,20 @@ final class RealHostsIT {
                                         .path("attributes")
                                         .isEmpty());
 
+        // A worker registers its attributes before it connects.
+        Await.slowly(VirtualMachine.LIMIT)
+                .until(
+                        "the worker's connection",
+                        () ->
+                                installation
+                                        .aws(
+                                                "ecs",
+                                                "describe-container-instances",
+                                                "--container-instances="
+                                                        + installation.instance(machine))
+                                        .at("/containerInstances/0/agentConnected")
+                                        .asBoolean());
+
         assertThat(tasks.awaitOutput(tasks.start("efs", machine, tasks.network))).isEqualTo("0");
         assertThat(server.run("find /srv/efs -name file -printf %U:%G")).isEqualTo("1234:567");
     }
