@@ -9,9 +9,11 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +84,50 @@ class RecoverIT {
                             error ->
                                     assertThat(error.awsErrorDetails().errorCode())
                                             .isEqualTo("DataLost"));
+        }
+    }
+
+    @Test
+    void whatRootRestoresOrRecoversIsUsableForTheNodesUser() throws Exception {
+        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "chown needs root");
+        succeed("snapshot", "save", "saved");
+        succeed("backup", "create");
+        succeed("kill", "n1", "n2", "n3");
+        for (var command :
+                List.of(List.of("snapshot", "saved"), List.of("backup", "--workers-lost"))) {
+            Path existing = Files.createDirectory(gantry.directory().resolve(command.getFirst()));
+            Path parent = gantry.directory().resolve("new-" + command.getFirst());
+            Files.setAttribute(existing, "unix:uid", 4321);
+
+            succeed(
+                    command.getFirst(),
+                    "restore",
+                    command.getLast(),
+                    "--data-dir=" + existing,
+                    "--data-dir=" + parent.resolve("node"));
+
+            assertOwner(existing, 4321);
+            assertThat(Files.getPosixFilePermissions(parent))
+                    .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
+            assertThat(Files.getPosixFilePermissions(parent.resolve("node")))
+                    .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        }
+        String survivor = nodeWithTheLatestLog();
+        Files.setAttribute(data(survivor), "unix:uid", 4321);
+
+        succeed("recover", survivor, "--yes-i-accept-data-loss");
+
+        assertOwner(data(survivor), 4321);
+    }
+
+    private static void assertOwner(Path directory, int user) throws IOException {
+        try (var files = Files.walk(directory)) {
+            assertThat(files)
+                    .hasSizeGreaterThan(1)
+                    .allSatisfy(
+                            file ->
+                                    assertThat(Files.getAttribute(file, "unix:uid"))
+                                            .isEqualTo(user));
         }
     }
 

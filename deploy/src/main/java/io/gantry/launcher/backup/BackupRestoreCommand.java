@@ -87,6 +87,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             local = shape.installation(layout, false);
             targets = local.controlPlane().stream().map(layout::data).toList();
         }
+        DataDirectories.createParents(directories);
         Backup.restore(backup.snapshot(), targets);
         for (Path target : targets) {
             new Keyring(new KeyFile(target.resolve("secrets-key")), _ -> Keyring.Exchange.NONE)
@@ -95,6 +96,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
                 copyBlobs(embedded, target.resolve("blobs"));
             }
         }
+        DataDirectories.restoreOwnership(targets);
         if (local != null && external != null) {
             for (Member node : local.controlPlane()) {
                 configureStore(layout.config(node), external);

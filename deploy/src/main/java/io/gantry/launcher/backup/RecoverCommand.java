@@ -161,6 +161,7 @@ public final class RecoverCommand implements Callable<Integer> {
             System.out.printf(
                     "%n%s is the only node of a new control plane now. The old log is in %s.%n",
                     node.node(), aside);
+            DataDirectories.restoreOwnership(List.of(node.dataDirectory()));
         } catch (IOException | UndecodableException refused) {
             throw new Failure("Cannot recover: " + refused.getMessage() + '.', refused);
         }

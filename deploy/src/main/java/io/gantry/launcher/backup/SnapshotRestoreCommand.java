@@ -66,7 +66,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                 Layout layout = home.layout();
                 Exclusive.run(layout, () -> restoreHere(layout));
             } else {
-                report(Backup.restore(file, directories), directories);
+                DataDirectories.createParents(directories);
+                restore(directories);
                 System.out.println(
                         "Restore the same file for the other nodes, then start them all.");
             }
@@ -84,14 +85,16 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         Installation installation = shape.installation(layout, false);
         List<Path> data = installation.controlPlane().stream().map(layout::data).toList();
         try {
-            report(Backup.restore(file, data), data);
+            restore(data);
         } catch (IOException refused) {
             throw refusal(refused);
         }
         System.out.println("Now start it: gantry up");
     }
 
-    private void report(Summary restored, List<Path> places) {
+    private void restore(List<Path> places) throws IOException {
+        Summary restored = Backup.restore(file, places);
+        DataDirectories.restoreOwnership(places);
         System.out.printf("%s is ready for %d node(s) to begin with.%n", file, places.size());
         System.out.print(SnapshotSummary.text(restored));
         System.out.print(WHAT_HAPPENS);
