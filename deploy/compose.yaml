@@ -1,5 +1,5 @@
 # Three nodes and three workers on one machine, to try Gantry or to test against it:
-#   ./gantry images && docker compose -f deploy/compose.yaml up -d
+#   ./gantry images && docker compose -f deploy/compose.yaml up -d --wait
 # Tasks run on the engine of the machine, beside these containers. One machine is no high
 # availability; README.md tells how to install on three.
 #
