@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,13 @@ public record TlsFiles(Path directory) {
 
     /** The authority; null if the node has none. */
     public @Nullable CertificateAuthority readAuthority() throws IOException {
+        // Its files would seem to be missing, which turns TLS off.
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)
+                && !(Files.isDirectory(directory) && Files.isExecutable(directory))) {
+            throw new IOException(
+                    "%s is not a directory that this user can read; restore it, or give it to the node's user (chown -R)"
+                            .formatted(directory));
+        }
         try {
             return Files.exists(secret())
                     ? CertificateAuthority.parse(Files.readString(secret()))
