@@ -233,17 +233,19 @@ final class EbsBackupsTest extends BackupFixture {
         String job = startBackup(volume.replace(idOf(volume), id));
         pass(5);
         String point = job(job).recoveryPointArn();
-        assertThat(restoredZone(point)).isEqualTo("rack1");
+        assertThat(restoredZone(point, Map.of())).isEqualTo("rack1");
 
         ecs.deregisterContainerInstance(r -> r.containerInstance(worker));
-        assertThat(restoredZone(point)).isEqualTo("us-east-1a");
+        assertThat(restoredZone(point, Map.of())).isEqualTo("us-east-1a");
+        assertThat(restoredZone(point, Map.of("availabilityZone", "rack1")))
+                .isEqualTo("us-east-1a");
         String mistyped = startRestore(point, Map.of("availabilityZone", "rack2"));
         pass(5);
         assertThat(restoreJob(mistyped).statusMessage()).contains("Invalid availability zone");
     }
 
-    private String restoredZone(String point) {
-        String restore = startRestore(point, Map.of());
+    private String restoredZone(String point, Map<String, String> metadata) {
+        String restore = startRestore(point, metadata);
         pass(5);
         assertThat(restoreJob(restore).statusMessage()).isNull();
         String id = idOf(restoreJob(restore).createdResourceArn());

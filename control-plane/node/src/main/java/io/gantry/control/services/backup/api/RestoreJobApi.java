@@ -55,9 +55,12 @@ public record RestoreJobApi(ResourceDrivers drivers) {
                 passes(request.resourceType(), point.resourceType()),
                 "The recovery point is of the resource type " + point.resourceType() + ".");
         var driver = drivers.ofType(point.resourceType());
-        var defaults =
-                driver.restoreDefaults(context.state(), context.region().region(), source.model());
-        Map<String, String> metadata = metadata(defaults, request.metadata());
+        Map<String, String> metadata =
+                driver.withFallbacks(
+                        context.state(),
+                        context.region().region(),
+                        source.model(),
+                        metadata(source.model().restoreMetadata(), request.metadata()));
         driver.validateRestore(context.state(), metadata);
         String id = BackupRequests.id(context, request.idempotencyToken(), source.id());
         RestoreJobsListMember job =

@@ -153,16 +153,18 @@ final class EbsDriver implements ResourceDriver {
      * The original zone may have gone with its workers. The region's first zone then replaces it.
      */
     @Override
-    public Map<String, String> restoreDefaults(State state, String region, RecoveryPointRow point) {
-        var defaults = new TreeMap<>(point.restoreMetadata());
-        String zone = defaults.getOrDefault("availabilityZone", "");
-        if (!Zones.isAlwaysValid(region, zone)
+    public Map<String, String> withFallbacks(
+            State state, String region, RecoveryPointRow point, Map<String, String> metadata) {
+        var result = new TreeMap<>(metadata);
+        String zone = metadata.getOrDefault("availabilityzone", "");
+        if (zone.equals(point.restoreMetadata().get("availabilityZone"))
+                && !Zones.isAlwaysValid(region, zone)
                 && new Ec2Instances()
                         .instances(state)
                         .noneMatch(each -> zone.equals(each.placement().availabilityZone()))) {
-            defaults.put("availabilityZone", Zones.standard(region).getFirst());
+            result.put("availabilityzone", Zones.standard(region).getFirst());
         }
-        return defaults;
+        return result;
     }
 
     @Override

@@ -84,10 +84,10 @@ public interface ResourceDriver {
      */
     void validateRestore(State state, Map<String, String> metadata);
 
-    /** The metadata that applies where a request to restore gives none. */
-    default Map<String, String> restoreDefaults(
-            State state, String region, RecoveryPointRow point) {
-        return point.restoreMetadata();
+    /** Replaces those of the source's values in a restore's metadata that are no longer valid. */
+    default Map<String, String> withFallbacks(
+            State state, String region, RecoveryPointRow point, Map<String, String> metadata) {
+        return metadata;
     }
 
     CompletableFuture<RestoreProgress> restore(
