@@ -114,10 +114,14 @@ class RecoverIT {
         }
         String survivor = nodeWithTheLatestLog();
         Files.setAttribute(data(survivor), "unix:uid", 4321);
+        Path unrelated = Files.createFile(data(survivor).resolve("notes"));
+        assertThat(gantry.run("recover", survivor).output()).contains("Nothing was changed");
+        assertOwner(data(survivor).resolve("raft"), 4321);
 
         succeed("recover", survivor, "--yes-i-accept-data-loss");
 
-        assertOwner(data(survivor), 4321);
+        assertOwner(data(survivor).resolve("raft"), 4321);
+        assertThat(Files.getAttribute(unrelated, "unix:uid")).isEqualTo(0);
     }
 
     private static void assertOwner(Path directory, int user) throws IOException {

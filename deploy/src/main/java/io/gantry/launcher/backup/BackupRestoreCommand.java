@@ -89,14 +89,17 @@ final class BackupRestoreCommand implements Callable<Integer> {
         }
         DataDirectories.createParents(directories);
         Backup.restore(backup.snapshot(), targets);
-        for (Path target : targets) {
-            new Keyring(new KeyFile(target.resolve("secrets-key")), _ -> Keyring.Exchange.NONE)
-                    .merge(keys);
-            if (external == null) {
-                copyBlobs(embedded, target.resolve("blobs"));
+        try {
+            for (Path target : targets) {
+                new Keyring(new KeyFile(target.resolve("secrets-key")), _ -> Keyring.Exchange.NONE)
+                        .merge(keys);
+                if (external == null) {
+                    copyBlobs(embedded, target.resolve("blobs"));
+                }
             }
+        } finally {
+            DataDirectories.restoreOwnership(targets);
         }
-        DataDirectories.restoreOwnership(targets);
         if (local != null && external != null) {
             for (Member node : local.controlPlane()) {
                 configureStore(layout.config(node), external);

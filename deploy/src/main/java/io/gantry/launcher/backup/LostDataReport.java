@@ -71,7 +71,7 @@ record LostDataReport(Path blobs, List<StoredItem> items, Set<Path> elsewhere) {
                                     .forEach(name -> out.println("    " + TerminalText.line(name)));
                         });
         out.printf(
-                "If another node's disk can be read, copy the files of its directory \"blobs\" to %s, best before you start this node.%n",
+                "If another node's disk can be read, copy the files of its directory \"blobs\" to %s and give them to the node's user, best before you start this node.%n",
                 blobs);
     }
 

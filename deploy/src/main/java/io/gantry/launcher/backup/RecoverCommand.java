@@ -141,13 +141,12 @@ public final class RecoverCommand implements Callable<Integer> {
     private void recover(Settings settings, List<String> survivors, Runnable before) {
         ControlPlaneConfig node = NodeSettings.read(settings);
         var report = new RecoveryReport(System.out);
+        List<Path> others = survivors.stream().map(Path::of).toList();
         try (Recovery recovery = Recovery.open(node.dataDirectory())) {
             Findings here = recovery.findings();
             report.print(node.node(), node.dataDirectory().toString(), here);
             survivors.forEach(where -> report.compare(here, where));
-            LostDataReport lost =
-                    LostDataReport.of(
-                            recovery.state(), node, survivors.stream().map(Path::of).toList());
+            LostDataReport lost = LostDataReport.of(recovery.state(), node, others);
             lost.print(System.out);
             report.warn(node.node(), here);
             before.run();
@@ -161,9 +160,12 @@ public final class RecoverCommand implements Callable<Integer> {
             System.out.printf(
                     "%n%s is the only node of a new control plane now. The old log is in %s.%n",
                     node.node(), aside);
-            DataDirectories.restoreOwnership(List.of(node.dataDirectory()));
         } catch (IOException | UndecodableException refused) {
             throw new Failure("Cannot recover: " + refused.getMessage() + '.', refused);
+        } finally {
+            // Opening a log may repair its files, also without a confirmation.
+            DataDirectories.restoreOwnership(List.of(node.dataDirectory()));
+            DataDirectories.restoreOwnership(others);
         }
     }
 
