@@ -216,6 +216,7 @@ final class RealHostsIT {
     void anAccessPointsUserOwnsWhatRootWritesToAnNfsServer() {
         VirtualMachine machine = installation.machines.getFirst();
         VirtualMachine server = installation.machines.getLast();
+        String instance = installation.instance(machine);
         server.run(
                 """
                 mkdir -p /srv/efs; touch /srv/efs/.gantry-efs
@@ -279,8 +280,7 @@ final class RealHostsIT {
                                         .aws(
                                                 "ecs",
                                                 "describe-container-instances",
-                                                "--container-instances="
-                                                        + installation.instance(machine))
+                                                "--container-instances=" + instance)
                                         .at("/containerInstances/0/agentConnected")
                                         .asBoolean());
 
@@ -295,6 +295,7 @@ final class RealHostsIT {
         JsonNode before = web.tasks();
         VirtualMachine machine = installation.machines.getFirst();
         String containers = machine.run("docker ps -q");
+        assertThat(containers).as("containers before the upgrade").isNotEmpty();
         String release = machine.run("readlink /opt/gantry");
         String worker = machine.run("systemctl show -p MainPID gantry-worker");
         lan.run("cp", "-a", PackedProgram.directory().toString(), "next");
