@@ -73,7 +73,7 @@ public final class StatusEndpoints {
         return new HttpReply(status, "text/plain", Map.of(), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Ready is a node that can answer a linearizable read, which takes a leader and a quorum. */
+    /** Ready is a node that can answer a linearizable read, which takes a quorum. */
     private HttpReply ready() {
         try {
             raft.catchUp().join();
@@ -86,7 +86,8 @@ public final class StatusEndpoints {
                             ? "not ready: catching up, " + behind + " entries behind\n"
                             : "not ready: there is no quorum\n");
         }
-        return raft.state().realm() == null
+        // Restored nodes can answer reads while they wait for the other founders.
+        return raft.isFounding() || raft.state().realm() == null
                 ? text(503, "not ready: the installation is being founded\n")
                 : text(200, "ready\n");
     }

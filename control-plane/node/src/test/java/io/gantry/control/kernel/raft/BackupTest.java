@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.table.SortedTable;
+import io.gantry.control.admin.StatusEndpoints;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.kernel.raft.codec.DeduplicationTable;
 import io.gantry.control.kernel.raft.codec.Release;
@@ -135,6 +136,23 @@ class BackupTest {
                                     assertThat(Files.getPosixFilePermissions(seed))
                                             .isEqualTo(
                                                     PosixFilePermissions.fromString("rw-------")));
+        }
+    }
+
+    @Test
+    void restoredNodesAreNotReadyUntilAllFoundersHaveStarted() throws Exception {
+        try (var nodes = new Nodes(directory, 3, Limits.USUAL)) {
+            Backup.restore(file, List.of(nodes.directory(1), nodes.directory(2)));
+            RaftNode first = nodes.start(1);
+            nodes.start(2);
+            first.catchUp().get(10, TimeUnit.SECONDS);
+            var ready = new StatusEndpoints("n1", first, null, null).byPath().get("/readyz");
+            assertThat(ready.reply().status()).isEqualTo(503);
+
+            nodes.start(3);
+            nodes.leader();
+            first.submit(RandomCommands.createCluster("after")).get(10, TimeUnit.SECONDS);
+            assertThat(ready.reply().status()).isEqualTo(200);
         }
     }
 
