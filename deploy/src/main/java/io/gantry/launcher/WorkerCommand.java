@@ -1,6 +1,7 @@
 package io.gantry.launcher;
 
 import io.gantry.common.config.Settings;
+import io.gantry.launcher.local.Signals;
 import io.gantry.worker.WorkerAgent;
 import io.gantry.worker.WorkerConfig;
 import java.nio.file.Path;
@@ -17,6 +18,8 @@ import picocli.CommandLine.Option;
             "GANTRY_* environment variables override the file; docs/operations/configuration.md lists the settings."
         })
 final class WorkerCommand implements Callable<Integer> {
+    private static final int SIGHUP_STATUS = 129;
+
     @Option(names = "--config", paramLabel = "FILE", description = "YAML configuration file")
     private @Nullable Path config;
 
@@ -32,6 +35,18 @@ final class WorkerCommand implements Callable<Integer> {
         Foreground.applyLogLevel(settings);
         Foreground.followClockOffset(settings);
         WorkerConfig read = WorkerConfig.from(settings);
-        return Foreground.run("worker", () -> WorkerAgent.start(read));
+        return Foreground.run("worker", () -> start(read));
+    }
+
+    /** The systemd unit sends SIGHUP for a restart, and SIGTERM for a stop. */
+    private static WorkerAgent start(WorkerConfig config) {
+        WorkerAgent worker = WorkerAgent.start(config);
+        Signals.handle(
+                "HUP",
+                () -> {
+                    worker.announceRestart();
+                    Runtime.getRuntime().exit(SIGHUP_STATUS);
+                });
+        return worker;
     }
 }

@@ -71,6 +71,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -91,6 +92,7 @@ public final class WorkerAgent implements AutoCloseable {
     private static final String FARGATE_POOL = "gantry.fargate-pool";
     private static final String VERSION = "0.3.0";
     private static final long STOP_LIMIT_SECONDS = 1;
+    private static final long MAX_ANNOUNCE_SECONDS = 15;
 
     private final LoopThread loop = new LoopThread("worker");
     private final Vertx vertx =
@@ -98,6 +100,8 @@ public final class WorkerAgent implements AutoCloseable {
                     new VertxOptions()
                             .setEventLoopPoolSize(1)
                             .setWorkerPoolSize(1)
+                            // A stack trace each second would slow an overloaded host further.
+                            .setBlockedThreadCheckInterval(10_000)
                             .setInternalBlockingPoolSize(1));
     private final VertxTransport transport;
 
@@ -465,6 +469,15 @@ public final class WorkerAgent implements AutoCloseable {
     /** The name the control plane gave this worker; null until it did. */
     public @Nullable String containerInstanceArn() {
         return journal.identity().containerInstanceArn();
+    }
+
+    /** Tells the nodes that another process will take over, and waits for their answer. */
+    public void announceRestart() {
+        var announced = new CompletableFuture<Boolean>();
+        Objects.requireNonNull(logic.get()).announceRestart(() -> announced.complete(true));
+        if (!announced.completeOnTimeout(false, MAX_ANNOUNCE_SECONDS, TimeUnit.SECONDS).join()) {
+            log.warn("no node has confirmed the restart");
+        }
     }
 
     /** Lets what is being remembered be written; nothing more is taken up after that. */

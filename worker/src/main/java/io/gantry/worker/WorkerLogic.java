@@ -149,6 +149,11 @@ public final class WorkerLogic {
         loop.run(() -> session.setCapability(name, present));
     }
 
+    /** See {@link ControlPlaneSession#announceRestart}. May be called from any thread. */
+    public void announceRestart(Runnable done) {
+        loop.run(() -> session.announceRestart(done));
+    }
+
     /** Where deleted EFS file systems go; set before the worker begins. */
     public void sendDeletionsTo(Consumer<List<FileSystemKey>> receiver) {
         session.sendDeletionsTo(receiver);

@@ -6,6 +6,7 @@ import io.gantry.launcher.client.OpenStream;
 import io.gantry.launcher.client.StreamClient;
 import io.gantry.launcher.client.StreamClient.Parameter;
 import io.gantry.launcher.client.StreamClient.StreamRefusedException;
+import io.gantry.launcher.local.Signals;
 import io.gantry.launcher.options.RemoteOptions;
 import io.gantry.launcher.text.Failure;
 import java.io.FileDescriptor;
@@ -152,7 +153,7 @@ public final class ExecCommand implements Callable<Integer> {
         OpenStream stream = streams.open("exec", parameters, output());
         StreamControl end;
         try (Terminal.Restore _ = Terminal.raw()) {
-            Terminal.onResize(() -> resized(stream));
+            Signals.handle("WINCH", () -> resized(stream));
             if (!noStdin) {
                 type(stream);
             }

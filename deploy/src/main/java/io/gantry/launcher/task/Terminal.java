@@ -3,8 +3,6 @@ package io.gantry.launcher.task;
 import io.gantry.launcher.text.Failure;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,45 +71,6 @@ final class Terminal {
         Runtime.getRuntime().addShutdownHook(hook);
         run(List.of("stty", "raw", "-echo"));
         return restore::run;
-    }
-
-    /** Calls {@code changed} when the terminal's window changes, if this JVM can tell. */
-    static void onResize(Runnable changed) {
-        // The class is there in every JDK, but javac warns of each mention of it.
-        try {
-            Class<?> signal = Class.forName("sun.misc.Signal");
-            Class<?> handler = Class.forName("sun.misc.SignalHandler");
-            Object proxy =
-                    Proxy.newProxyInstance(
-                            Terminal.class.getClassLoader(),
-                            new Class<?>[] {handler},
-                            (self, method, arguments) -> {
-                                return switch (method.getName()) {
-                                    case "handle" -> {
-                                        changed.run();
-                                        yield null;
-                                    }
-                                    case "hashCode" -> System.identityHashCode(self);
-                                    case "equals" -> isProxy(arguments);
-                                    default -> "resize";
-                                };
-                            });
-            Object winch = signal.getConstructor(String.class).newInstance("WINCH");
-            signal.getMethod("handle", signal, handler).invoke(null, winch, proxy);
-        } catch (ClassNotFoundException
-                | NoSuchMethodException
-                | InstantiationException
-                | IllegalAccessException
-                | InvocationTargetException unable) {
-            System.err.println("Changes of the window's size will not be noticed: " + unable);
-        }
-    }
-
-    /** There is one only. */
-    private static boolean isProxy(Object @Nullable [] arguments) {
-        return arguments != null
-                && arguments[0] != null
-                && Proxy.isProxyClass(arguments[0].getClass());
     }
 
     /** What a command prints that works on this process's input, or null if it fails. */

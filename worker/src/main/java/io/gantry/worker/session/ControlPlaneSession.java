@@ -5,6 +5,7 @@ import io.gantry.common.acs.AcsTask;
 import io.gantry.common.acs.TcsMessage;
 import io.gantry.common.acs.TcsMessage.GantryTrafficMessage;
 import io.gantry.common.acs.WorkerDeregistration;
+import io.gantry.common.acs.WorkerRestart;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
@@ -42,6 +43,7 @@ public final class ControlPlaneSession {
 
     private boolean registering = true;
     private boolean opened;
+    private Runnable whenRegistered = () -> {};
 
     public ControlPlaneSession(
             SessionSettings settings,
@@ -106,8 +108,23 @@ public final class ControlPlaneSession {
         registerIfChanged();
     }
 
+    /** Calls {@code done} when the nodes know of the restart, or at once without a session. */
+    public void announceRestart(Runnable done) {
+        if (!opened || stopped) {
+            done.run();
+            return;
+        }
+        whenRegistered = done;
+        setCapability(WorkerRestart.ATTRIBUTE, true);
+    }
+
     private void registerIfChanged() {
-        if (!registering && !wanted.equals(sent)) {
+        if (registering) {
+            return;
+        }
+        if (wanted.equals(sent)) {
+            whenRegistered.run();
+        } else {
             start();
         }
     }

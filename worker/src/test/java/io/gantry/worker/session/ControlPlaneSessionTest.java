@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 final class ControlPlaneSessionTest {
@@ -80,6 +81,30 @@ final class ControlPlaneSessionTest {
                                 List.of(
                                         new AcsMessage.GantryInventoryMessage.KnownTask(
                                                 TASK, "RUNNING"))));
+    }
+
+    @Test
+    void aRestartIsAnnouncedUntilANodeConfirmsIt() {
+        connected();
+        var done = new AtomicBoolean();
+        plane.down.addAll(List.of("a", "b"));
+        session.announceRestart(() -> done.set(true));
+        time.advance(Duration.ofSeconds(1));
+        assertThat(done).isFalse();
+
+        plane.down.remove("b");
+        time.advance(Duration.ofSeconds(14));
+        assertThat(done).isTrue();
+        assertThat(plane.calls.getLast().body().toString()).contains("gantry.restarting");
+    }
+
+    @Test
+    void aWorkerThatCouldNotRegisterRestartsAtOnce() {
+        plane.down.addAll(List.of("a", "b"));
+        connected();
+        var done = new AtomicBoolean();
+        session.announceRestart(() -> done.set(true));
+        assertThat(done).isTrue();
     }
 
     @Test

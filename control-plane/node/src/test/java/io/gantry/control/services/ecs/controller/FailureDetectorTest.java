@@ -38,19 +38,23 @@ class FailureDetectorTest {
 
     private WorkerId worker() {
         WorkerId id = world.ids.worker();
+        register(id, false, Map.of("gantry.capability.lease", ""));
+        world.connect(id);
+        return id;
+    }
+
+    private void register(WorkerId id, boolean again, Map<String, String> attributes) {
         world.log.apply(
                 new InstanceCommand.RegisterWorker(
                         id,
-                        false,
+                        again,
                         World.CLUSTER,
-                        Map.of("gantry.capability.lease", ""),
+                        attributes,
                         List.of(),
                         new Resources(4096, 4096),
                         List.of(),
                         null,
                         List.of()));
-        world.connect(id);
-        return id;
     }
 
     private List<WorkerId> workers(int count) {
@@ -90,6 +94,35 @@ class FailureDetectorTest {
         assertThat(lost()).isZero();
         pass(4);
         assertThat(row(all.getFirst()).lost()).isTrue();
+        assertThat(lost()).isEqualTo(1);
+    }
+
+    /** Its new process has registered after 100 s, and has not connected yet. */
+    private WorkerId slowlyRestartingWorker() {
+        WorkerId worker = workers(4).getFirst();
+        patrol.start();
+        register(worker, true, Map.of("gantry.capability.lease", "", "gantry.restarting", ""));
+        silence(worker, 0);
+        pass(100);
+        register(worker, true, Map.of("gantry.capability.lease", ""));
+        return worker;
+    }
+
+    @Test
+    void aWorkerThatAnnouncedARestartIsLostAfterFiveMinutes() {
+        slowlyRestartingWorker();
+        pass(198);
+        assertThat(lost()).isZero();
+        pass(5);
+        assertThat(lost()).isEqualTo(1);
+    }
+
+    @Test
+    void aCompletedRestartGivesNoExtraTimeLater() {
+        WorkerId worker = slowlyRestartingWorker();
+        world.connect(worker);
+        silence(worker, 0);
+        pass(63);
         assertThat(lost()).isEqualTo(1);
     }
 

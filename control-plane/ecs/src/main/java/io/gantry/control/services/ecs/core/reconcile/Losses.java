@@ -13,6 +13,8 @@ import java.util.stream.Stream;
  */
 public final class Losses {
 
+    private static final long MAX_RESTART_MILLIS = 5 * 60_000;
+
     private Losses() {}
 
     /** Living tasks that a silent worker has lost, and that have not been declared so. */
@@ -34,6 +36,17 @@ public final class Losses {
                 && !worker.lost()
                 && after != DisconnectPolicy.NEVER
                 && after <= silentMillis;
+    }
+
+    /**
+     * Whether a worker that announced a restart gets more time. It does not once a fenced task is
+     * due, because that task has been killed and needs a replacement.
+     */
+    public static boolean awaitsRestart(ClusterState state, Worker worker, long silentMillis) {
+        return silentMillis < MAX_RESTART_MILLIS
+                && tasks(state, worker, silentMillis)
+                        .map(Task::loss)
+                        .noneMatch(loss -> loss != null && loss.wantsLease());
     }
 
     /** Whether there is anything to declare. */

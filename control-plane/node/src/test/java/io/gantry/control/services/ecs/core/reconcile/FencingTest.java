@@ -96,6 +96,14 @@ class FencingTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"fencing=off, true", "fencing=on, false", "lost-after=10m, true"})
+    void aRestartDoesNotDelayTheReplacementOfAKilledTask(String ownTags, boolean waits) {
+        upgrade(AUTO);
+        create(2, 200, tags(ownTags));
+        assertThat(Losses.awaitsRestart(lab.whole(), lab.machine(first), 60_000)).isEqualTo(waits);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "auto, 1, 200, , , false",
         "auto, 1, 199, , , true",
