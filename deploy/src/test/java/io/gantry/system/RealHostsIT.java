@@ -305,6 +305,8 @@ final class RealHostsIT {
 
         assertThat(machine.run("readlink /opt/gantry")).isNotEqualTo(release);
         assertThat(machine.run("systemctl show -p MainPID gantry-worker")).isNotEqualTo(worker);
+        assertThat(machine.run("journalctl -o cat _PID=" + worker.replace("MainPID=", "")))
+                .contains("the nodes know of the restart");
         Await.slowly(VirtualMachine.LIMIT)
                 .until(
                         "the new worker",

@@ -17,6 +17,7 @@ import io.gantry.worker.core.AgentSettings;
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer;
+import io.gantry.worker.core.LocalTask;
 import io.gantry.worker.dataplane.BalancerHost;
 import io.gantry.worker.docker.DockerRuntime;
 import io.gantry.worker.docker.DockerSettings;
@@ -473,9 +474,15 @@ public final class WorkerAgent implements AutoCloseable {
 
     /** Tells the nodes that another process will take over, and waits for their answer. */
     public void announceRestart() {
+        if (state().open().values().anyMatch(LocalTask::isLeased)) {
+            // Leases expire whatever the nodes know, so the new process must not be delayed.
+            return;
+        }
         var announced = new CompletableFuture<Boolean>();
         Objects.requireNonNull(logic.get()).announceRestart(() -> announced.complete(true));
-        if (!announced.completeOnTimeout(false, MAX_ANNOUNCE_SECONDS, TimeUnit.SECONDS).join()) {
+        if (announced.completeOnTimeout(false, MAX_ANNOUNCE_SECONDS, TimeUnit.SECONDS).join()) {
+            log.info("the nodes know of the restart");
+        } else {
             log.warn("no node has confirmed the restart");
         }
     }

@@ -108,7 +108,7 @@ public final class ControlPlaneSession {
         registerIfChanged();
     }
 
-    /** Calls {@code done} when the nodes know of the restart, or at once without a session. */
+    /** Calls {@code done} when the nodes know of the restart, or at once if not registered. */
     public void announceRestart(Runnable done) {
         if (!opened || stopped) {
             done.run();
@@ -210,6 +210,7 @@ public final class ControlPlaneSession {
             acs.link().connect();
         }
         registering = false;
+        registrationBackoff.reset();
         registerIfChanged();
     }
 

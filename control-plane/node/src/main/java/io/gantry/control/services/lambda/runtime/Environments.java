@@ -16,6 +16,7 @@ import io.gantry.control.aws.policy.Permission;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.api.service.ManagedServices;
+import io.gantry.control.services.ecs.core.reconcile.Losses;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
@@ -102,12 +103,17 @@ public final class Environments {
     }
 
     private static Stream<Task> reachable(RequestContext context) {
-        var workers = ClusterState.of(context.state()).workers();
+        ClusterState state = ClusterState.of(context.state());
+        long now = context.node().clock().nowMillis();
         return FunctionTasks.all(context.state())
                 .filter(
                         task ->
-                                Stream.ofNullable(workers.get(task.worker()))
-                                        .anyMatch(worker -> !worker.lost()));
+                                Stream.ofNullable(state.workers().get(task.worker()))
+                                        .anyMatch(
+                                                worker ->
+                                                        !worker.lost()
+                                                                && !Losses.isRestartOverdue(
+                                                                        state, worker, now)));
     }
 
     /**

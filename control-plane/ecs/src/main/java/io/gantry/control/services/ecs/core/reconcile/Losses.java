@@ -1,5 +1,6 @@
 package io.gantry.control.services.ecs.core.reconcile;
 
+import io.gantry.common.acs.WorkerRestart;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import io.gantry.control.services.ecs.core.state.Task;
@@ -40,13 +41,22 @@ public final class Losses {
 
     /**
      * Whether a worker that announced a restart gets more time. It does not once a fenced task is
-     * due, because that task has been killed and needs a replacement.
+     * due, because that task has been killed and needs a replacement, nor once a task is due whose
+     * tag sets its own delay.
      */
     public static boolean awaitsRestart(ClusterState state, Worker worker, long silentMillis) {
+        long usual = state.policy().lostAfterMillis();
         return silentMillis < MAX_RESTART_MILLIS
                 && tasks(state, worker, silentMillis)
-                        .map(Task::loss)
-                        .noneMatch(loss -> loss != null && loss.wantsLease());
+                        .flatMap(task -> Stream.ofNullable(task.loss()))
+                        .allMatch(loss -> !loss.wantsLease() && loss.afterMillis() == usual);
+    }
+
+    /** Whether a worker would be lost by now had it not announced a restart. */
+    public static boolean isRestartOverdue(ClusterState state, Worker worker, long nowMillis) {
+        return !worker.connected()
+                && worker.attributes().containsKey(WorkerRestart.ATTRIBUTE)
+                && isLost(state, worker, nowMillis - worker.disconnectedAtMillis());
     }
 
     /** Whether there is anything to declare. */

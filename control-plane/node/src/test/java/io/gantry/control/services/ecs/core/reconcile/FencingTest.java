@@ -96,11 +96,27 @@ class FencingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"fencing=off, true", "fencing=on, false", "lost-after=10m, true"})
-    void aRestartDoesNotDelayTheReplacementOfAKilledTask(String ownTags, boolean waits) {
+    @CsvSource({
+        "fencing=off, true",
+        "fencing=on, false",
+        "lost-after=10m, true",
+        "lost-after=10s fencing=off, false"
+    })
+    void aRestartDelaysNoTaskThatIsFencedOrHasItsOwnDelay(String ownTags, boolean waits) {
         upgrade(AUTO);
         create(2, 200, tags(ownTags));
         assertThat(Losses.awaitsRestart(lab.whole(), lab.machine(first), 60_000)).isEqualTo(waits);
+    }
+
+    @Test
+    void aRestartIsOverdueAfterTheUsualDelay() {
+        WorkerId id =
+                lab.worker(1, 1, Map.of("gantry.capability.lease", "", "gantry.restarting", ""));
+        long due = lab.time.nowMillis() + 60_000;
+        assertThat(Losses.isRestartOverdue(lab.whole(), lab.machine(id), due)).isFalse();
+        lab.apply(new InstanceCommand.DisconnectWorker(id, lab.machine(id).session()));
+        assertThat(Losses.isRestartOverdue(lab.whole(), lab.machine(id), due - 1_000)).isFalse();
+        assertThat(Losses.isRestartOverdue(lab.whole(), lab.machine(id), due + 1_000)).isTrue();
     }
 
     @ParameterizedTest
