@@ -46,6 +46,7 @@ public final class ScalingSimulation {
     private int countAtStep;
     private int scaledInAt = Integer.MIN_VALUE;
     private double sum;
+    private long lastStopMillis;
 
     public ScalingSimulation(long seed) {
         random = new SplittableRandom(seed);
@@ -61,7 +62,7 @@ public final class ScalingSimulation {
                         true,
                         Timing.FAST);
         tasks.addAll(Collections.nCopies(min, 0));
-        history = TaskHistory.begin(new TaskHistory.Entry(0, min, min), List.of(), last);
+        history = TaskHistory.begin(new TaskHistory.Entry(0, min, min), List.of(), 0, last);
     }
 
     /** Throws {@link Broken} if an invariant does not hold. */
@@ -100,7 +101,8 @@ public final class ScalingSimulation {
         boolean newLeader = second % PHASE_SECONDS > 20 && random.nextInt(600) == 0;
         history =
                 newLeader
-                        ? TaskHistory.begin(counts, servingSinceMillis(second), last)
+                        ? TaskHistory.begin(
+                                counts, servingSinceMillis(second), lastStopMillis, last)
                         : history.plus(counts);
         var situation =
                 new Situation(
@@ -124,6 +126,9 @@ public final class ScalingSimulation {
         Advice decided = Decision.of(situation, List.of(policy.advise(situation, visible)));
         if (decided != null) {
             last = new Change(now, tasks.size(), decided.count(), decided.policy());
+            if (decided.count() < tasks.size()) {
+                lastStopMillis = now;
+            }
             while (tasks.size() < decided.count()) {
                 tasks.add(second + startSeconds);
             }

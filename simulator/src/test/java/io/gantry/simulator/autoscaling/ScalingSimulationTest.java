@@ -14,6 +14,12 @@ final class ScalingSimulationTest {
 
     @Test
     @Tag("default")
+    void repeatedScaleInsConvergeDespiteANewLeader() {
+        assertThatCode(new ScalingSimulation(1_798_685_395L)::run).doesNotThrowAnyException();
+    }
+
+    @Test
+    @Tag("default")
     @Tag("simulation")
     void theInvariantsHold() {
         long first = Long.getLong("gantry.seed", 1);

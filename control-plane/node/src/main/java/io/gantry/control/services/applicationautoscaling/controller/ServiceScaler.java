@@ -123,7 +123,11 @@ final class ServiceScaler {
                         running.size());
         TaskHistory tasks =
                 history == null
-                        ? TaskHistory.begin(counts, servingSinceMillis(running), row.model().last())
+                        ? TaskHistory.begin(
+                                counts,
+                                servingSinceMillis(running),
+                                lastStopMillis(state, service),
+                                row.model().last())
                         : history.plus(counts);
         history = tasks;
         ScalableTarget target = row.model().target();
@@ -150,6 +154,14 @@ final class ServiceScaler {
                                 task.times().startedAt()
                                         + (task.targets() == null ? 0 : TARGET_WARMUP_MILLIS))
                 .toList();
+    }
+
+    private static long lastStopMillis(State state, Service service) {
+        return ClusterState.of(state)
+                .tasksOf(service.key())
+                .mapToLong(task -> task.times().stoppedAt())
+                .max()
+                .orElse(0);
     }
 
     private static boolean serves(Task task) {

@@ -73,7 +73,9 @@ public record TargetTracking(
                 last.isScaleOut()
                         ? last.atMillis() > from
                         : last.isWithin(scaleInCooldown, now.nowMillis());
-        if (tooSoon || !series.covers(from, now.nowMillis())) {
+        if (tooSoon
+                || !series.covers(from, now.nowMillis())
+                || beginsWithStops(now, series, window)) {
             return Advice.KEEP;
         }
         List<Point> points = series.since(from);
@@ -100,6 +102,20 @@ public record TargetTracking(
         return count <= 1 && now.traffic() == Situation.Traffic.IDLE
                 ? new Advice(Advice.Kind.TRACKED_IN, 0, name, cause + ", and no request arrived")
                 : new Advice(Advice.Kind.TRACKED_IN, count, name, cause);
+    }
+
+    /**
+     * Points from the time when tasks stopped overstate the load. If they are about to leave the
+     * window, waiting is quicker than a step that is too small and another cooldown.
+     */
+    private boolean beginsWithStops(Situation now, Series series, long window) {
+        long from = now.nowMillis() - window;
+        return 1_000L * scaleInCooldown >= window
+                && now.tasks()
+                                .maxRunning(
+                                        from - series.periodMillis() - series.lagMillis(),
+                                        now.nowMillis())
+                        > now.tasks().maxRunning(from + series.periodMillis(), now.nowMillis());
     }
 
     private static double mean(List<Point> points) {

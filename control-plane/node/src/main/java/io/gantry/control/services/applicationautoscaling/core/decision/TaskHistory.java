@@ -23,8 +23,10 @@ public record TaskHistory(List<TaskHistory.Entry> entries) {
      *
      * @param servingSinceMillis for each task that serves, the latest time at which it can have
      *     begun to
+     * @param lastStopMillis when a task stopped last; 0 if unknown
      */
-    public static TaskHistory begin(Entry now, List<Long> servingSinceMillis, Change last) {
+    public static TaskHistory begin(
+            Entry now, List<Long> servingSinceMillis, long lastStopMillis, Change last) {
         var entries = new ArrayList<Entry>();
         boolean recent = last.isWithin(180, now.sinceMillis());
         int running = recent ? Math.max(now.running(), last.from()) : now.running();
@@ -35,6 +37,9 @@ public record TaskHistory(List<TaskHistory.Entry> entries) {
             }
         } else if (recent) {
             entries.add(new Entry(0, Math.min(now.serving(), last.from()), running));
+            if (lastStopMillis >= last.atMillis() && lastStopMillis < now.sinceMillis()) {
+                entries.add(new Entry(lastStopMillis, entries.getLast().serving(), now.running()));
+            }
         }
         entries.add(now);
         return new TaskHistory(List.copyOf(entries));
