@@ -273,19 +273,23 @@ final class RealHostsIT {
 
         // A worker registers its attributes before it connects.
         Await.slowly(VirtualMachine.LIMIT)
-                .until(
-                        "the worker's connection",
-                        () ->
-                                installation
-                                        .aws(
-                                                "ecs",
-                                                "describe-container-instances",
-                                                "--container-instances=" + instance)
-                                        .at("/containerInstances/0/agentConnected")
-                                        .asBoolean());
+                .until("the worker's connection", () -> hasRestarted(instance));
 
         assertThat(tasks.awaitOutput(tasks.start("efs", machine, tasks.network))).isEqualTo("0");
         assertThat(server.run("find /srv/efs -name file -printf %U:%G")).isEqualTo("1234:567");
+    }
+
+    /** Asks the node, because commands on the machine take its only processor from the worker. */
+    private boolean hasRestarted(String instance) {
+        JsonNode described =
+                installation
+                        .aws(
+                                "ecs",
+                                "describe-container-instances",
+                                "--container-instances=" + instance)
+                        .at("/containerInstances/0");
+        return described.path("agentConnected").asBoolean()
+                && !described.path("attributes").toString().contains("gantry.restarting");
     }
 
     @Test
@@ -294,6 +298,7 @@ final class RealHostsIT {
     void anUpgradeOfThePackageRestartsNoTask() throws IOException {
         JsonNode before = web.tasks();
         VirtualMachine machine = installation.machines.getFirst();
+        String instance = installation.instance(machine);
         String containers = machine.run("docker ps -q");
         assertThat(containers).as("containers before the upgrade").isNotEmpty();
         String release = machine.run("readlink /opt/gantry");
@@ -312,9 +317,17 @@ final class RealHostsIT {
                         "the new worker",
                         () -> {
                             assertThat(web.page()).startsWith(PAGE);
-                            return machine.run(
-                                            "journalctl -o cat _PID=$(systemctl show --value -p MainPID gantry-worker)")
-                                    .contains("connected");
+                            return hasRestarted(instance);
+                        });
+        Await.slowly(VirtualMachine.LIMIT)
+                .until(
+                        "the new data plane",
+                        () -> {
+                            assertThat(web.page()).startsWith(PAGE);
+                            return machine.attempt(
+                                                    "test -e /var/lib/gantry/worker/data-plane/alternate/status.json")
+                                            .code()
+                                    == 0;
                         });
         web.awaitBothTasks();
         assertThat(machine.run("docker ps -q")).isEqualTo(containers);

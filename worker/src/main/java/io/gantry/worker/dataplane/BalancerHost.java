@@ -228,9 +228,11 @@ public final class BalancerHost implements AutoCloseable {
         }
         processes.reconcile();
         DataPlaneProcess process = processes.current();
+        // A successor can wait: its start would slow the reconnect, on which leases depend.
+        boolean deferred = processes.previousServes() && !connected.getAsBoolean();
         if (process.isRunning()) {
             started = true;
-        } else if (now - nextStartNanos >= 0) {
+        } else if (!deferred && now - nextStartNanos >= 0) {
             nextStartNanos = now + RETRY.toNanos();
             exited = started;
             started = true;

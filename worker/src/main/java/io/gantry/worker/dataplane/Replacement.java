@@ -57,6 +57,11 @@ final class Replacement {
                 : current.files().status();
     }
 
+    /** Whether an old process still takes the new connections; valid after {@link #reconcile}. */
+    boolean previousServes() {
+        return !retired && Files.exists(previous.files().desired());
+    }
+
     /** Takes the next step, if there is one. The caller starts {@link #current}. */
     void reconcile() throws IOException, InterruptedException {
         if (Files.exists(previous.files().desired())) {

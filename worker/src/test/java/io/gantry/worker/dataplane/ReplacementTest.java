@@ -93,6 +93,7 @@ final class ReplacementTest {
     private NetworkSettings.Mode mode = NetworkSettings.Mode.ENFORCED;
     private VpcNetworks networks;
     private BalancerHost host;
+    private volatile boolean connected;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -113,7 +114,7 @@ final class ReplacementTest {
                         networks,
                         _ -> {},
                         _ -> {},
-                        () -> false,
+                        () -> connected,
                         new SpoolShipper(new LogsClient(null, List.of()), () -> null));
         host.restore(Set.of());
     }
@@ -274,7 +275,14 @@ final class ReplacementTest {
         ProcessHandle first = process("data-plane/lock");
 
         startWorker(CLASS_PATH + ":second");
+        awaitTrue(() -> Files.exists(directory.resolve("data-plane/alternate/desired.json")));
+        Thread.sleep(2_000);
+        assertThat(directory.resolve("data-plane/alternate/output"))
+                .as("a successor before the worker is connected")
+                .doesNotExist();
+        connected = true;
         awaitTrue(() -> Files.exists(directory.resolve("data-plane/alternate/status.json")));
+        connected = false;
         startWorker(CLASS_PATH + ":second");
         Thread.sleep(12_000);
         assertThat(first.isAlive()).as("the old process, while it has a connection").isTrue();
@@ -286,6 +294,7 @@ final class ReplacementTest {
 
         ProcessHandle second = process("data-plane/alternate/lock");
         Process pooled = load(task, "call", "back+");
+        connected = true;
         startWorker(CLASS_PATH);
         awaitTrue(() -> !second.isAlive());
         // Until the redirects have expired.
@@ -335,6 +344,7 @@ final class ReplacementTest {
         Process kept = load(List.of(), "call", address + ':' + port + '+');
         ProcessHandle first = process("data-plane/lock");
 
+        connected = true;
         startWorker(CLASS_PATH);
         awaitTrue(() -> !first.isAlive());
 
