@@ -474,13 +474,12 @@ public final class WorkerAgent implements AutoCloseable {
 
     /** Tells the nodes that another process will take over, and waits for their answer. */
     public void announceRestart() {
-        if (state().open().values().anyMatch(LocalTask::isLeased)) {
-            // Leases expire whatever the nodes know, so the new process must not be delayed.
-            return;
-        }
+        // Leases expire whatever the nodes know, so the new process must not be delayed.
+        long seconds =
+                state().open().values().anyMatch(LocalTask::isLeased) ? 1 : MAX_ANNOUNCE_SECONDS;
         var announced = new CompletableFuture<Boolean>();
         Objects.requireNonNull(logic.get()).announceRestart(() -> announced.complete(true));
-        if (announced.completeOnTimeout(false, MAX_ANNOUNCE_SECONDS, TimeUnit.SECONDS).join()) {
+        if (announced.completeOnTimeout(false, seconds, TimeUnit.SECONDS).join()) {
             log.info("the nodes know of the restart");
         } else {
             log.warn("no node has confirmed the restart");

@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.core.reconcile;
 import io.gantry.common.acs.WorkerRestart;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
+import io.gantry.control.services.ecs.core.state.Fencing;
 import io.gantry.control.services.ecs.core.state.Task;
 import io.gantry.control.services.ecs.core.state.Worker;
 import java.util.stream.Stream;
@@ -45,11 +46,13 @@ public final class Losses {
      * tag sets its own delay.
      */
     public static boolean awaitsRestart(ClusterState state, Worker worker, long silentMillis) {
-        long usual = state.policy().lostAfterMillis();
+
         return silentMillis < MAX_RESTART_MILLIS
                 && tasks(state, worker, silentMillis)
-                        .flatMap(task -> Stream.ofNullable(task.loss()))
-                        .allMatch(loss -> !loss.wantsLease() && loss.afterMillis() == usual);
+                        .noneMatch(
+                                task ->
+                                        (task.loss() != null && task.loss().wantsLease())
+                                                || Fencing.hasOwnDelay(state.state(), task));
     }
 
     /** Whether a worker would be lost by now had it not announced a restart. */

@@ -115,7 +115,7 @@ public record TargetTracking(
                                 .maxRunning(
                                         from - series.periodMillis() - series.lagMillis(),
                                         now.nowMillis())
-                        > now.tasks().maxRunning(from + series.periodMillis(), now.nowMillis());
+                        > now.tasks().maxRunning(from + window / 4, now.nowMillis());
     }
 
     private static double mean(List<Point> points) {

@@ -20,6 +20,7 @@ final class DecisionTest {
     private boolean mayScaleIn = true;
     private Traffic traffic = Traffic.UNKNOWN;
     private Change last = Change.NONE;
+    private TaskHistory history;
 
     private Situation now() {
         return new Situation(
@@ -30,7 +31,9 @@ final class DecisionTest {
                 true,
                 mayScaleIn,
                 traffic,
-                new TaskHistory(List.of(new TaskHistory.Entry(0, tasks, tasks))),
+                history == null
+                        ? new TaskHistory(List.of(new TaskHistory.Entry(0, tasks, tasks)))
+                        : history,
                 last);
     }
 
@@ -71,6 +74,34 @@ final class DecisionTest {
     private int count(Advice... advice) {
         Advice decided = Decision.of(now(), List.of(advice));
         return decided == null ? tasks : decided.count();
+    }
+
+    private int countAfterTenOfTwentyStopped(int secondsAgo) {
+        history =
+                new TaskHistory(
+                        List.of(
+                                new TaskHistory.Entry(0, 20, 20),
+                                new TaskHistory.Entry(NOW - 1_000L * secondsAgo, 10, 10)));
+        return count(track(17));
+    }
+
+    @Test
+    void aScaleInWaitsForStoppedTasksThatAreAboutToLeaveItsWindow() {
+        assertThat(countAfterTenOfTwentyStopped(100)).isEqualTo(8);
+        assertThat(countAfterTenOfTwentyStopped(270)).isEqualTo(10);
+        assertThat(countAfterTenOfTwentyStopped(310)).isEqualTo(4);
+    }
+
+    @Test
+    void aNewLeaderKnowsWhenTheTasksOfAScaleInStopped() {
+        history =
+                TaskHistory.begin(
+                        new TaskHistory.Entry(NOW, 10, 10),
+                        List.of(),
+                        NOW - 70_000,
+                        new Change(NOW - 100_000, 20, 10, "p"));
+        assertThat(history.maxRunning(NOW - 80_000, NOW)).isEqualTo(20);
+        assertThat(history.maxRunning(NOW - 60_000, NOW)).isEqualTo(10);
     }
 
     @Test

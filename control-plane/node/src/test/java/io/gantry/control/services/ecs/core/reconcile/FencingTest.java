@@ -100,11 +100,13 @@ class FencingTest {
         "fencing=off, true",
         "fencing=on, false",
         "lost-after=10m, true",
-        "lost-after=10s fencing=off, false"
+        "lost-after=10s fencing=off, false",
+        "lost-after=60s fencing=off, false"
     })
     void aRestartDelaysNoTaskThatIsFencedOrHasItsOwnDelay(String ownTags, boolean waits) {
         upgrade(AUTO);
         create(2, 200, tags(ownTags));
+        upgrade(new Policy(3_600_000, 15_000, 120_000, false).withSelectiveFencing(true));
         assertThat(Losses.awaitsRestart(lab.whole(), lab.machine(first), 60_000)).isEqualTo(waits);
     }
 
