@@ -478,7 +478,7 @@ public final class WorkerAgent implements AutoCloseable {
         long seconds =
                 state().open().values().anyMatch(LocalTask::isLeased) ? 1 : MAX_ANNOUNCE_SECONDS;
         var announced = new CompletableFuture<Boolean>();
-        Objects.requireNonNull(logic.get()).announceRestart(() -> announced.complete(true));
+        Objects.requireNonNull(logic.get()).announceRestart(announced::complete);
         if (announced.completeOnTimeout(false, seconds, TimeUnit.SECONDS).join()) {
             log.info("the nodes know of the restart");
         } else {

@@ -150,8 +150,8 @@ public final class WorkerLogic {
     }
 
     /** See {@link ControlPlaneSession#announceRestart}. May be called from any thread. */
-    public void announceRestart(Runnable done) {
-        loop.run(() -> session.announceRestart(done));
+    public void announceRestart(Consumer<Boolean> confirmed) {
+        loop.run(() -> session.announceRestart(confirmed));
     }
 
     /** Where deleted EFS file systems go; set before the worker begins. */

@@ -108,13 +108,13 @@ public final class ControlPlaneSession {
         registerIfChanged();
     }
 
-    /** Calls {@code done} when the nodes know of the restart, or at once if not registered. */
-    public void announceRestart(Runnable done) {
+    /** Answers true when the nodes know of the restart, and false at once if not registered. */
+    public void announceRestart(Consumer<Boolean> confirmed) {
         if (!opened || stopped) {
-            done.run();
+            confirmed.accept(false);
             return;
         }
-        whenRegistered = done;
+        whenRegistered = () -> confirmed.accept(true);
         setCapability(WorkerRestart.ATTRIBUTE, true);
     }
 

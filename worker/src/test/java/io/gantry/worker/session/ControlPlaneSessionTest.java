@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class ControlPlaneSessionTest {
@@ -86,15 +86,15 @@ final class ControlPlaneSessionTest {
     @Test
     void aRestartIsAnnouncedUntilANodeConfirmsIt() {
         connected();
-        var done = new AtomicBoolean();
+        var confirmed = new CompletableFuture<Boolean>();
         plane.down.addAll(List.of("a", "b"));
-        session.announceRestart(() -> done.set(true));
+        session.announceRestart(confirmed::complete);
         time.advance(Duration.ofSeconds(1));
-        assertThat(done).isFalse();
+        assertThat(confirmed).isNotDone();
 
         plane.down.remove("b");
         time.advance(Duration.ofSeconds(14));
-        assertThat(done).isTrue();
+        assertThat(confirmed).isCompletedWithValue(true);
         assertThat(plane.calls.getLast().body().toString()).contains("gantry.restarting");
     }
 
@@ -102,9 +102,9 @@ final class ControlPlaneSessionTest {
     void aWorkerThatCouldNotRegisterRestartsAtOnce() {
         plane.down.addAll(List.of("a", "b"));
         connected();
-        var done = new AtomicBoolean();
-        session.announceRestart(() -> done.set(true));
-        assertThat(done).isTrue();
+        var confirmed = new CompletableFuture<Boolean>();
+        session.announceRestart(confirmed::complete);
+        assertThat(confirmed).isCompletedWithValue(false);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.gantry.control.services.ecs.controller;
 
-import io.gantry.common.acs.WorkerRestart;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.Timers;
@@ -47,7 +46,7 @@ public final class FailureDetector {
     private long roundNanos;
     private boolean fresh;
 
-    private record Silence(long session, long millis, boolean restarting) {}
+    private record Silence(long session, long millis) {}
 
     public FailureDetector(Replica replica, CommandLog commands, Clock clock, Timers timers) {
         this(replica, commands, clock, timers, _ -> false);
@@ -128,14 +127,11 @@ public final class FailureDetector {
             return;
         }
         Silence known = silences.get(worker.id());
-        long millis = fresh ? 0 : worker.silentMillis();
-        boolean restarting = worker.attributes().containsKey(WorkerRestart.ATTRIBUTE);
-        if (known != null && known.session == worker.session()) {
-            millis = known.millis + passedMillis;
-            // The new process registers without the attribute before it connects.
-            restarting |= known.restarting;
-        }
-        silences.put(worker.id(), new Silence(worker.session(), millis, restarting));
+        long millis =
+                known != null && known.session == worker.session()
+                        ? known.millis + passedMillis
+                        : fresh ? 0 : worker.silentMillis();
+        silences.put(worker.id(), new Silence(worker.session(), millis));
     }
 
     private static boolean isGone(Worker worker) {
@@ -148,7 +144,6 @@ public final class FailureDetector {
                 || inFlight.contains(id)
                 || reconnecting.test(worker)
                 || !Losses.isDue(state, worker, silence.millis)
-                || (silence.restarting && Losses.awaitsRestart(state, worker, silence.millis))
                 || !budget.allows(worker)) {
             return;
         }

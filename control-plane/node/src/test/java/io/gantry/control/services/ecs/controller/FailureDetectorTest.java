@@ -99,9 +99,12 @@ class FailureDetectorTest {
 
     /** Its new process has registered after 100 s, and has not connected yet. */
     private WorkerId slowlyRestartingWorker() {
+        world.log.apply(new Command.RaiseLevel(3));
         WorkerId worker = workers(4).getFirst();
         patrol.start();
         register(worker, true, Map.of("gantry.capability.lease", "", "gantry.restarting", ""));
+        // The old process connects once more before it exits.
+        world.connect(worker);
         silence(worker, 0);
         pass(100);
         register(worker, true, Map.of("gantry.capability.lease", ""));
@@ -115,6 +118,14 @@ class FailureDetectorTest {
         assertThat(lost()).isZero();
         pass(5);
         assertThat(lost()).isEqualTo(1);
+    }
+
+    @Test
+    void aNewLeaderKnowsOfARestart() {
+        slowlyRestartingWorker();
+        patrol.start();
+        pass(298);
+        assertThat(lost()).isZero();
     }
 
     @Test

@@ -72,8 +72,7 @@ public record DisconnectPolicy(long afterMillis, boolean kept, long leaseRequest
 
     /** What holds for a cluster: its tag, or else the policy; milliseconds or {@link #NEVER}. */
     public static long afterMillis(ClusterState state, String cluster) {
-        Cluster row = state.clusters().get(cluster);
-        Long tagged = row == null ? null : tagged(row.spec().tags());
+        Long tagged = tagged(state, cluster, List.of());
         return tagged == null ? state.policy().lostAfterMillis() : tagged;
     }
 
@@ -85,12 +84,19 @@ public record DisconnectPolicy(long afterMillis, boolean kept, long leaseRequest
     /** The same for a service or managed daemon with these tags. */
     public static @Nullable DisconnectPolicy of(
             ClusterState state, ServiceKey owner, List<Tag> tags) {
-        Long tagged = tagged(tags);
-        long after = tagged == null ? afterMillis(state, owner.cluster()) : tagged;
+        Long tagged = tagged(state, owner.cluster(), tags);
+        long after = tagged == null ? state.policy().lostAfterMillis() : tagged;
         return after == NEVER
                 ? null
                 : new DisconnectPolicy(
                         after, !Fencing.applies(state.state(), state.policy(), owner));
+    }
+
+    /** The delay that these tags set, or else those of the cluster. */
+    static @Nullable Long tagged(ClusterState state, String cluster, List<Tag> tags) {
+        Long own = tagged(tags);
+        Cluster row = state.clusters().get(cluster);
+        return own != null || row == null ? own : tagged(row.spec().tags());
     }
 
     private static @Nullable Long tagged(List<Tag> tags) {

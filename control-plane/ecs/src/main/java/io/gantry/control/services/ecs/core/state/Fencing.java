@@ -52,16 +52,7 @@ public final class Fencing {
                         : lostAfter.equals("never"));
     }
 
-    /** Whether a tag of the task's service or cluster says when it is lost. */
-    public static boolean hasOwnDelay(View view, Task task) {
-        ServiceKey owner = task.service();
-        return GantryTag.LOST_AFTER.in(
-                        owner == null ? List.of() : tagsOf(view, owner),
-                        view.get(EcsTables.CLUSTERS, task.cluster()))
-                != null;
-    }
-
-    private static List<Tag> tagsOf(View view, ServiceKey owner) {
+    static List<Tag> tagsOf(View view, ServiceKey owner) {
         Service service = view.get(EcsTables.SERVICES, owner);
         ManagedDaemon daemon = view.get(EcsTables.MANAGED_DAEMONS, owner);
         return service != null ? service.tags() : daemon != null ? daemon.tags() : List.of();

@@ -13,6 +13,7 @@ import io.gantry.control.services.ecs.core.command.InstanceCommand.DeregisterWor
 import io.gantry.control.services.ecs.core.command.InstanceCommand.DisconnectWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.RegisterWorker;
 import io.gantry.control.services.ecs.core.command.InstanceCommand.SetWorkerStatus;
+import io.gantry.control.services.ecs.core.state.AnnouncedRestart;
 import io.gantry.control.services.ecs.core.state.EcsDeadline;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
@@ -74,7 +75,9 @@ final class WorkerEdits {
                     "The container instance is not registered with the cluster. Remove the agent's"
                             + " state to register it as a new one.");
         }
-        edit.putWorker(known.reregistered(registration(register)));
+        edit.putWorker(
+                AnnouncedRestart.afterRegistration(
+                        edit.tx, known, known.reregistered(registration(register))));
         edit.fleet().changed(known);
         edit.touch(known.id());
         return new EcsReply.WorkerRegistered(known.id());
@@ -137,7 +140,8 @@ final class WorkerEdits {
             return inactive(worker, "The container instance is not active.");
         }
         edit.putWorker(
-                worker.connected(edit.sequence, connect.node(), connect.agent(), edit.nowMillis));
+                AnnouncedRestart.afterConnection(edit.tx, worker)
+                        .connected(edit.sequence, connect.node(), connect.agent(), edit.nowMillis));
         edit.touch(worker.id());
         new LossEdits(edit).found(worker.id());
         edit.fleet().changed(worker);

@@ -19,6 +19,7 @@ import io.gantry.control.services.ecs.core.command.TaskCommand;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.gantry.control.services.ecs.core.state.DisconnectPolicy;
 import io.gantry.control.services.ecs.core.state.Service;
+import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Taggable;
 import io.gantry.control.services.ecs.core.state.Task;
 import java.util.Arrays;
@@ -95,23 +96,68 @@ class FencingTest {
         lab.apply(new InstanceCommand.LoseWorker(first, session, 60_000));
     }
 
+    private void announceRestart() {
+        lab.apply(
+                new InstanceCommand.RegisterWorker(
+                        first,
+                        true,
+                        lab.machine(first).cluster(),
+                        Map.of("gantry.capability.lease", "", "gantry.restarting", ""),
+                        List.of(),
+                        lab.machine(first).total(),
+                        List.of(),
+                        null,
+                        List.of()));
+    }
+
     @ParameterizedTest
     @CsvSource({
-        "fencing=off, true",
-        "fencing=on, false",
-        "lost-after=10m, true",
-        "lost-after=10s fencing=off, false",
-        "lost-after=60s fencing=off, false"
+        "fencing=off, , 300",
+        "fencing=on, , 60",
+        "lost-after=10m fencing=off, , 600",
+        "lost-after=10s fencing=off, , 10",
+        "lost-after=60s fencing=off, , 60",
+        "fencing=off, lost-after=1h, 300",
+        "fencing=off, lost-after=never, 300",
+        "fencing=off, lost-after=10s, 60"
     })
-    void aRestartDelaysNoTaskThatIsFencedOrHasItsOwnDelay(String ownTags, boolean waits) {
+    void aRestartDelaysTheLossOfUnfencedTasks(String ownTags, String laterTags, long seconds) {
         upgrade(AUTO);
         create(2, 200, tags(ownTags));
-        upgrade(new Policy(3_600_000, 15_000, 120_000, false).withSelectiveFencing(true));
-        assertThat(Losses.awaitsRestart(lab.whole(), lab.machine(first), 60_000)).isEqualTo(waits);
+        tag(Taggable.Kind.CLUSTER, lab.machine(first).cluster(), tags(laterTags));
+        announceRestart();
+        assertThat(Losses.tasks(lab.whole(), lab.machine(first), seconds * 1_000 - 1)).isEmpty();
+        assertThat(Losses.tasks(lab.whole(), lab.machine(first), seconds * 1_000)).hasSize(2);
+    }
+
+    @Test
+    void aFencedTaskIsLostAloneDuringARestart() {
+        upgrade(AUTO);
+        create(1, 200, Map.of());
+        Task unfenced = task();
+        var single = new ServiceKey(Lab.WEB.cluster(), "single");
+        lab.createService(
+                lab.definition("single", Lab.SMALL), 1, _ -> {}, single, tags("fencing=on"));
+        lab.apply(
+                Reconciler.next(
+                        lab.state(), lab.state().services().get(single), lab.ids, lab.random));
+        assertThat(lab.whole().aliveOn(first)).hasSize(2);
+        announceRestart();
+        loseFirst();
+        assertThat(lab.whole().aliveOn(first)).containsExactly(unfenced);
+        assertThat(lab.machine(first).lost()).isFalse();
+    }
+
+    @Test
+    void belowLevelThreeARestartDelaysNothing() {
+        announceRestart();
+        loseFirst();
+        assertThat(lab.machine(first).lost()).isTrue();
     }
 
     @Test
     void aRestartIsOverdueAfterTheUsualDelay() {
+        upgrade(AUTO);
         WorkerId id =
                 lab.worker(1, 1, Map.of("gantry.capability.lease", "", "gantry.restarting", ""));
         long due = lab.time.nowMillis() + 60_000;
