@@ -46,6 +46,7 @@ public final class BalancerHost implements AutoCloseable {
     private final Consumer<GantryTrafficMessage> traffic;
     private final BooleanSupplier connected;
     private final SpoolShipper accessLogs;
+    private final SuccessorDelay successorDelay = new SuccessorDelay(System.nanoTime());
     private final LoopThread loop = new LoopThread("balancers");
     private final AtomicReference<@Nullable GantryNetworkMessage> pending = new AtomicReference<>();
 
@@ -228,8 +229,8 @@ public final class BalancerHost implements AutoCloseable {
         }
         processes.reconcile();
         DataPlaneProcess process = processes.current();
-        // A successor can wait: its start would slow the reconnect, on which leases depend.
-        boolean deferred = processes.previousServes() && !connected.getAsBoolean();
+        boolean deferred =
+                !successorDelay.isOver(connected.getAsBoolean(), now) && processes.previousServes();
         if (process.isRunning()) {
             started = true;
         } else if (!deferred && now - nextStartNanos >= 0) {
