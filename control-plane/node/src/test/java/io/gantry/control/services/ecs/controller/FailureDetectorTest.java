@@ -126,6 +126,8 @@ class FailureDetectorTest {
         patrol.start();
         pass(298);
         assertThat(lost()).isZero();
+        pass(5);
+        assertThat(lost()).isEqualTo(1);
     }
 
     @Test

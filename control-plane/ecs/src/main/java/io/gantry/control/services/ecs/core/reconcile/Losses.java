@@ -30,7 +30,7 @@ public final class Losses {
         return loss != null
                 && loss.afterMillis() <= silentMillis
                 && !task.lost()
-                && (loss.wantsLease()
+                && (!loss.kept()
                         || !AnnouncedRestart.isInProgress(state.state(), worker)
                         || AnnouncedRestart.limitMillis(state, task.cluster(), task.service())
                                 <= silentMillis);

@@ -97,12 +97,16 @@ class FencingTest {
     }
 
     private void announceRestart() {
+        registerAgain(Map.of("gantry.capability.lease", "", "gantry.restarting", ""));
+    }
+
+    private void registerAgain(Map<String, String> attributes) {
         lab.apply(
                 new InstanceCommand.RegisterWorker(
                         first,
                         true,
                         lab.machine(first).cluster(),
-                        Map.of("gantry.capability.lease", "", "gantry.restarting", ""),
+                        attributes,
                         List.of(),
                         lab.machine(first).total(),
                         List.of(),
@@ -146,6 +150,30 @@ class FencingTest {
         loseFirst();
         assertThat(lab.whole().aliveOn(first)).containsExactly(unfenced);
         assertThat(lab.machine(first).lost()).isFalse();
+
+        lab.apply(new InstanceCommand.LoseWorker(first, lab.machine(first).session(), 300_000));
+        assertThat(lab.whole().aliveOn(first)).singleElement().matches(Task::lost);
+        assertThat(lab.machine(first).lost()).isTrue();
+    }
+
+    @Test
+    void aClustersTagLimitsARestart() {
+        upgrade(AUTO);
+        tag(Taggable.Kind.CLUSTER, lab.machine(first).cluster(), tags("lost-after=60s"));
+        announceRestart();
+        loseFirst();
+        assertThat(lab.machine(first).lost()).isTrue();
+    }
+
+    @Test
+    void aTaskKeepsItsExtraTimeUntilItsLeaseIsConfirmed() {
+        upgrade(AUTO);
+        create(1, 200, Map.of());
+        announceRestart();
+        tag(Taggable.Kind.CLUSTER, lab.machine(first).cluster(), tags("fencing=on"));
+        assertThat(task().loss().leaseRequest()).isPositive();
+        loseFirst();
+        assertThat(task().lost()).isFalse();
     }
 
     @Test
@@ -153,6 +181,8 @@ class FencingTest {
         announceRestart();
         loseFirst();
         assertThat(lab.machine(first).lost()).isTrue();
+        registerAgain(LEASES);
+        assertThat(lab.machine(first).attributes()).isEqualTo(LEASES);
     }
 
     @Test
