@@ -230,7 +230,8 @@ public final class BalancerHost implements AutoCloseable {
         processes.reconcile();
         DataPlaneProcess process = processes.current();
         boolean deferred =
-                !successorDelay.isOver(connected.getAsBoolean(), now) && processes.previousServes();
+                !successorDelay.isOver(connected.getAsBoolean(), processes.needsSuccessor(), now)
+                        && processes.previousServes();
         if (process.isRunning()) {
             started = true;
         } else if (!deferred && now - nextStartNanos >= 0) {

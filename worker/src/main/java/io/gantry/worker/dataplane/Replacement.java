@@ -32,6 +32,7 @@ final class Replacement {
     private long checkAtNanos = retiredAtNanos;
     private boolean buildChecked;
     private boolean retired;
+    private boolean needsSuccessor;
 
     Replacement(DataPlaneProcess main) {
         DataPlaneFiles files = main.files();
@@ -60,6 +61,11 @@ final class Replacement {
     /** Whether an old process still takes the new connections; valid after {@link #reconcile}. */
     boolean previousServes() {
         return !retired && Files.exists(previous.files().desired());
+    }
+
+    /** Whether a task may be waiting for the successor; valid after {@link #reconcile}. */
+    boolean needsSuccessor() {
+        return needsSuccessor;
     }
 
     /** Takes the next step, if there is one. The caller starts {@link #current}. */
@@ -107,6 +113,7 @@ final class Replacement {
         versions = seen;
         checkAtNanos = now + DRAIN_POLL.toNanos();
         retired = old.retired();
+        needsSuccessor = Retirement.needsSuccessor(old, latest);
         if (retired) {
             Duration since = Duration.ofNanos(now - retiredAtNanos);
             write(old, Retirement.retired(old, latest, since.compareTo(DRAIN_POLL) >= 0));

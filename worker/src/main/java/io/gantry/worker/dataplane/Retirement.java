@@ -18,7 +18,14 @@ import java.util.List;
 final class Retirement {
     private Retirement() {}
 
-    /** While its successor starts, the old process still serves everything. */
+    /** Whether Service Connect has changed in a way that the old process cannot follow. */
+    static boolean needsSuccessor(Desired old, Desired latest) {
+        return !serviceConnect(old, latest)
+                .namespaces()
+                .equals(latest.serviceConnect().namespaces());
+    }
+
+    /** While its successor starts, the old process serves all but new clients and aliases. */
     static Desired whileStarting(Desired old, Desired latest) {
         return new Desired(
                 latest.sequence(),

@@ -19,13 +19,13 @@ final class SuccessorDelay {
     }
 
     /** Call it regularly, so that it sees the first connection. */
-    boolean isOver(boolean connected, long nowNanos) {
+    boolean isOver(boolean connected, boolean needed, long nowNanos) {
         if (!connected) {
             return false;
         }
         if (endNanos == null) {
             endNanos = nowNanos + Math.min(nowNanos - startedNanos, MAX_DELAY.toNanos());
         }
-        return nowNanos - endNanos >= 0;
+        return needed || nowNanos - endNanos >= 0;
     }
 }
