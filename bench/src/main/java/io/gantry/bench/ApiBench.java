@@ -75,7 +75,9 @@ final class ApiBench implements Callable<Integer> {
                     open.add(new HttpConnection(port));
                 }
                 return Load.run(
-                        open.stream().<Load.Call>map(each -> () -> each.ask(request)).toList(),
+                        open.stream()
+                                .<Load.Call>map(each -> () -> each.askWithRetries(request))
+                                .toList(),
                         time);
             } finally {
                 for (HttpConnection each : open) {

@@ -68,7 +68,7 @@ record ApiGroup(List<Node> nodes) {
                 connections.add(connection);
                 calls.add(
                         () ->
-                                connection.ask(
+                                connection.askWithRetries(
                                         signed.get(
                                                 ThreadLocalRandom.current()
                                                         .nextInt(signed.size()))));

@@ -19,9 +19,6 @@ record ApiRequest(Service service, String operation, JsonObject input) {
     static final String KEY = "AKIABENCHMARK0000000";
     static final String SECRET = "benchmark";
 
-    /** Each takes some seconds, and whoever starts a million tasks has to wait for a while. */
-    private static final int TRIES = 50;
-
     /** A service of the awsJson1_1 protocol. */
     enum Service {
         ECS("AmazonEC2ContainerServiceV20141113."),
@@ -75,15 +72,7 @@ record ApiRequest(Service service, String operation, JsonObject input) {
     JsonObject ask(HttpConnection api) throws IOException {
         String name = UUID.randomUUID().toString();
         byte[] request = signed(api.port(), Map.of("amz-sdk-invocation-id", name), null);
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return new JsonObject(new String(api.ask(request), StandardCharsets.UTF_8));
-            } catch (HttpConnection.BusyException busy) {
-                if (attempt == TRIES) {
-                    throw busy;
-                }
-            }
-        }
+        return new JsonObject(new String(api.askWithRetries(request), StandardCharsets.UTF_8));
     }
 
     /** Registers a small task of one container. */

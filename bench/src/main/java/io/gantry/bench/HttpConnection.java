@@ -15,6 +15,9 @@ import java.util.Locale;
  * should be the least of what the processors are busy with.
  */
 final class HttpConnection implements AutoCloseable {
+    /** Each takes some seconds; together they outlast the start of a million tasks. */
+    private static final int MAX_ATTEMPTS = 50;
+
     private static final String LENGTH = "\r\ncontent-length: ";
     private static final String END = "\r\n\r\n";
 
@@ -41,6 +44,19 @@ final class HttpConnection implements AutoCloseable {
 
     int port() {
         return socket.getPort();
+    }
+
+    /** Retries after a 503, as SDKs do, so a call counts once and with its whole latency. */
+    byte[] askWithRetries(byte[] request) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return ask(request);
+            } catch (BusyException busy) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw busy;
+                }
+            }
+        }
     }
 
     /**

@@ -181,7 +181,7 @@ final class ScaleBench implements Callable<Integer> {
         var call = new ApiRequest("DescribeTasks", new JsonObject().put("tasks", some));
         byte[] request = call.signed(api.port());
         try (var connection = new HttpConnection(api.port())) {
-            return Load.run(1, options.time(), () -> connection.ask(request));
+            return Load.run(1, options.time(), () -> connection.askWithRetries(request));
         }
     }
 
