@@ -152,7 +152,10 @@ public final class FailureDetector {
                 .addKeyValue("worker", id)
                 .addKeyValue("silent_ms", silence.millis)
                 .addKeyValue("tasks", Losses.tasks(state, worker, silence.millis).count())
-                .log("worker lost");
+                .log(
+                        Losses.isLost(state, worker, silence.millis)
+                                ? "worker lost"
+                                : "tasks of a silent worker lost");
         // If the log does not take it, or late, the next round looks again.
         var _ =
                 commands.submit(new LoseWorker(id, silence.session, silence.millis))

@@ -166,6 +166,15 @@ class ContainerInstancesTest {
                 .hasSize(1);
         byte[] next = json.replace("boot-1", "boot-2").getBytes(StandardCharsets.UTF_8);
         assertThat(text(office.send("RegisterContainerInstance", next))).isNotEqualTo(first);
+
+        for (String arn :
+                ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns()) {
+            ecs.deregisterContainerInstance(r -> r.cluster("demo").containerInstance(arn));
+        }
+        assertThat(text(office.send("RegisterContainerInstance", body)))
+                .contains("is not registered");
+        assertThat(ecs.listContainerInstances(r -> r.cluster("demo")).containerInstanceArns())
+                .isEmpty();
     }
 
     private static String text(HttpReply reply) {

@@ -3,6 +3,7 @@ package io.gantry.control.services.ecs.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.model.Resources;
 import io.gantry.common.model.WorkerId;
 import io.gantry.common.wire.AssumedRole;
 import io.gantry.common.wire.Caller;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -171,6 +173,38 @@ final class WorkerIdentityTest {
                                 .getFirst()
                                 .attributes())
                 .contains(Attribute.builder().name("gantry.worker-name").value("rack-7").build());
+    }
+
+    /** The SDK has no field for the agent's client token. Returns all active instances. */
+    private List<String> registerWithToken(AwsCredentials key, String token) {
+        var registration =
+                new InstanceCommand.RegisterWorker(
+                        WorkerId.parse(UUID.randomUUID().toString().replace("-", "")),
+                        false,
+                        "default",
+                        Map.of(),
+                        List.of(),
+                        new Resources(1, 1),
+                        List.of(),
+                        token,
+                        List.of());
+        node.submit(new WorkerKeyCommand.Register(key.accessKeyId(), registration));
+        return root.listContainerInstances().containerInstanceArns();
+    }
+
+    @Test
+    void aDelayedRegistrationDoesNotUndoADeregistration() {
+        AwsCredentials key = key("w1");
+        String arn = registerWithToken(key, "first").getFirst();
+        root.deregisterContainerInstance(d -> d.containerInstance(arn));
+        assertThat(registerWithToken(key, "first")).isEmpty();
+        assertThat(registerWithToken(key, "second")).hasSize(1);
+    }
+
+    @Test
+    void aClientTokenDoesNotSelectTheInstanceOfAnotherKey() {
+        assertThat(registerWithToken(key("w1"), "same")).hasSize(1);
+        assertThat(registerWithToken(key("w2"), "same")).hasSize(2);
     }
 
     @Test

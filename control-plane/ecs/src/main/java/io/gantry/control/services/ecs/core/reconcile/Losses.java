@@ -30,18 +30,16 @@ public final class Losses {
         return loss != null
                 && loss.afterMillis() <= silentMillis
                 && !task.lost()
-                && (!loss.kept()
-                        || !AnnouncedRestart.isInProgress(state.state(), worker)
-                        || AnnouncedRestart.limitMillis(state, task.cluster(), task.service())
-                                <= silentMillis);
+                && !(loss.kept()
+                        && AnnouncedRestart.delaysLoss(
+                                state, worker, task.cluster(), task.service(), silentMillis));
     }
 
     /** Whether a silent worker as such is lost, by what its cluster says, and not declared so. */
     public static boolean isLost(ClusterState state, Worker worker, long silentMillis) {
         return isPastDelay(state, worker, silentMillis)
-                && (!AnnouncedRestart.isInProgress(state.state(), worker)
-                        || AnnouncedRestart.limitMillis(state, worker.cluster(), null)
-                                <= silentMillis);
+                && !AnnouncedRestart.delaysLoss(
+                        state, worker, worker.cluster(), null, silentMillis);
     }
 
     private static boolean isPastDelay(ClusterState state, Worker worker, long silentMillis) {

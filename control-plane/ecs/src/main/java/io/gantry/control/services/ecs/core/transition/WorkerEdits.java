@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes to container instances. */
 final class WorkerEdits {
+    static final int SINGLE_USE_TOKEN_LEVEL = 3;
     private static final int UNIQUE_TUNNEL_KEY_LEVEL = 3;
+    private static final String NOT_REGISTERED =
+            "The container instance is not registered with the cluster. Remove the agent's state to register it as a new one.";
     private static final long INACTIVE_KEPT_MILLIS = 60L * 60 * 1000;
 
     /** A lost worker that returns stops its service tasks only if its row says to. */
@@ -70,14 +73,14 @@ final class WorkerEdits {
         if (known == null
                 || known.status() == Worker.Status.INACTIVE
                 || !known.cluster().equals(register.cluster())) {
-            return inactive(
-                    known,
-                    "The container instance is not registered with the cluster. Remove the agent's"
-                            + " state to register it as a new one.");
+            return inactive(known, NOT_REGISTERED);
         }
         edit.putWorker(
                 AnnouncedRestart.afterRegistration(
-                        edit.tx, known, known.reregistered(registration(register))));
+                        edit.tx,
+                        known,
+                        known.reregistered(registration(register)),
+                        edit.nowMillis));
         edit.fleet().changed(known);
         edit.touch(known.id());
         return new EcsReply.WorkerRegistered(known.id());
@@ -92,8 +95,12 @@ final class WorkerEdits {
 
     private Reply registerNew(RegisterWorker register) {
         Worker twin = registeredWith(register.cluster(), register.clientToken());
-        if (twin != null) {
+        if (twin != null && twin.status() != Worker.Status.INACTIVE) {
             return new EcsReply.WorkerRegistered(twin.id());
+        }
+        if (twin != null && edit.tx.level() >= SINGLE_USE_TOKEN_LEVEL) {
+            // A delayed duplicate would create an instance to which no agent connects.
+            return Transaction.refused(Cause.WORKER_INACTIVE, NOT_REGISTERED);
         }
         if (edit.workerRows().get(register.worker()) == null) {
             add(register);
@@ -121,16 +128,15 @@ final class WorkerEdits {
         edit.fleet().changed(worker);
     }
 
-    /** A machine that has registered with this token already: its first answer was lost. */
+    /** The instance that has registered with this token already, an active one if there is any. */
     private @Nullable Worker registeredWith(String cluster, @Nullable String clientToken) {
         if (clientToken == null) {
             return null;
         }
         return edit.before
                 .workersOf(cluster)
-                .filter(worker -> worker.status() != Worker.Status.INACTIVE)
                 .filter(worker -> clientToken.equals(worker.clientToken()))
-                .findFirst()
+                .reduce((first, next) -> first.status() == Worker.Status.INACTIVE ? next : first)
                 .orElse(null);
     }
 
@@ -153,7 +159,9 @@ final class WorkerEdits {
         if (worker == null || !worker.connected() || worker.session() != disconnect.session()) {
             return Transaction.refused(Cause.STALE, "There is a later session.");
         }
-        edit.putWorker(worker.disconnected(edit.nowMillis, disconnect.silentMillis()));
+        edit.putWorker(
+                AnnouncedRestart.afterDisconnection(edit.tx, worker, edit.nowMillis)
+                        .disconnected(edit.nowMillis, disconnect.silentMillis()));
         edit.touch(worker.id());
         return Transaction.done();
     }

@@ -14,7 +14,9 @@ import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -90,8 +92,15 @@ final class WorkerKeyEdits {
                     "The worker's key may not run the tasks of other accounts. Create one with \"gantry workers create-key --other-accounts\".");
         }
         // A worker that has lost its data directory, or the first reply, gets its instance back.
-        // The client token is dropped, because it could select the instance of another worker.
         Worker bound = registered(tx, key.instance());
+        // Hashed with the key, a token has a fixed size and cannot select another's instance.
+        String token =
+                tx.level() >= WorkerEdits.SINGLE_USE_TOKEN_LEVEL && asked.clientToken() != null
+                        ? UUID.nameUUIDFromBytes(
+                                        (register.keyId() + '/' + asked.clientToken())
+                                                .getBytes(StandardCharsets.UTF_8))
+                                .toString()
+                        : null;
         Reply reply =
                 Transaction.of(tx)
                         .workers()
@@ -104,7 +113,7 @@ final class WorkerKeyEdits {
                                         asked.tags(),
                                         asked.total(),
                                         asked.reservedPorts(),
-                                        null,
+                                        token,
                                         asked.gpus()));
         if (reply instanceof EcsReply.WorkerRegistered(WorkerId instance)) {
             tx.put(WorkerKey.TABLE, key.boundTo(instance));

@@ -22,6 +22,7 @@ import io.gantry.control.services.ecs.core.state.Service;
 import io.gantry.control.services.ecs.core.state.ServiceKey;
 import io.gantry.control.services.ecs.core.state.Taggable;
 import io.gantry.control.services.ecs.core.state.Task;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -154,6 +155,19 @@ class FencingTest {
         lab.apply(new InstanceCommand.LoseWorker(first, lab.machine(first).session(), 300_000));
         assertThat(lab.whole().aliveOn(first)).singleElement().matches(Task::lost);
         assertThat(lab.machine(first).lost()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"299, false, false", "301, false, true", "299, true, false", "301, true, true"})
+    void anAnnouncementWithoutARestartExpires(long seconds, boolean registers, boolean lost) {
+        upgrade(AUTO);
+        announceRestart();
+        if (registers) {
+            registerAgain(LEASES);
+        }
+        lab.time.advance(Duration.ofSeconds(seconds));
+        loseFirst();
+        assertThat(lab.machine(first).lost()).isEqualTo(lost);
     }
 
     @Test
