@@ -14,9 +14,7 @@ import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
 import io.gantry.control.services.ecs.core.state.EcsTables;
 import io.gantry.control.services.ecs.core.state.FargatePool;
 import io.gantry.control.services.ecs.core.state.Worker;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -93,13 +91,10 @@ final class WorkerKeyEdits {
         }
         // A worker that has lost its data directory, or the first reply, gets its instance back.
         Worker bound = registered(tx, key.instance());
-        // Hashed with the key, a token has a fixed size and cannot select another's instance.
+        // The prefix keeps a token from selecting another's instance; the hash bounds its size.
         String token =
                 tx.level() >= WorkerEdits.SINGLE_USE_TOKEN_LEVEL && asked.clientToken() != null
-                        ? UUID.nameUUIDFromBytes(
-                                        (register.keyId() + '/' + asked.clientToken())
-                                                .getBytes(StandardCharsets.UTF_8))
-                                .toString()
+                        ? register.keyId() + '/' + asked.clientToken().hashCode()
                         : null;
         Reply reply =
                 Transaction.of(tx)
