@@ -3,15 +3,20 @@ package io.gantry.control.kernel.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.time.Await;
+import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.util.AutoCloseableLock;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -96,6 +101,43 @@ class ElectionTest {
             }
             Await.THREADS.until("the old leader follows", () -> !leader.role().leading());
             assertThat(nodes.node(nodes.leader()).stats().term()).isEqualTo(term + 1);
+        }
+    }
+
+    @Test
+    void aCandidateVotesInALaterTermWithoutWaitingForItsOwnVotes() throws Exception {
+        Duration timeout = Duration.ofSeconds(20);
+        try (var nodes = new Nodes(directory, 3, Limits.USUAL)) {
+            nodes.timing(
+                    new LogTiming(
+                            timeout, LogTiming.DEFAULT.heartbeat(), LogTiming.DEFAULT.submit()));
+            nodes.startAll();
+            Group leader = nodes.node(settled(nodes)).group();
+            Group candidate = nodes.node(nodes.follower()).group();
+            delay(nodes, VOTE, timeout.multipliedBy(3));
+            candidate.stand(leader.self());
+            Thread.sleep(500);
+
+            var division = candidate.division();
+            var request =
+                    RequestVoteRequestProto.newBuilder()
+                            .setServerRequest(
+                                    RaftRpcRequestProto.newBuilder()
+                                            .setRequestorId(leader.self().toByteString())
+                                            .setRaftGroupId(
+                                                    ProtoUtils.toRaftGroupIdProtoBuilder(
+                                                            division.getMemberId().getGroupId())))
+                            .setCandidateTerm(division.getInfo().getCurrentTerm() + 1)
+                            .setCandidateLastEntry(
+                                    division.getRaftLog().getLastEntryTermIndex().toProto())
+                            .build();
+            var vote = new FutureTask<>(() -> division.getRaftServer().requestVote(request));
+            Thread.ofVirtual().start(vote);
+            // Its own election would last for two timeouts at least.
+            assertThat(vote)
+                    .succeedsWithin(timeout)
+                    .matches(reply -> reply.getServerReply().getSuccess());
+            delay(nodes, VOTE, Duration.ZERO);
         }
     }
 

@@ -118,9 +118,11 @@ final class FastFailover {
         while (clock.nanoTime() - start < TICK.toNanos() && !isReplaced(leader)) {
             // The leader's last entries may still change whose log is the longest.
             leaderLost.set(!contact.isServing());
+            long term = group.division().getInfo().getCurrentTerm();
             if (leader.equals(group.leader())
                     && group.self().equals(heir(group.members(), peers.without(leader).join()))
-                    && !contact.isLaterThan(start)) {
+                    && !contact.isLaterThan(start)
+                    && contact.choice().tryStartElection(term)) {
                 log.atInfo()
                         .addKeyValue("leader", leader)
                         .addKeyValue("cause", cause)

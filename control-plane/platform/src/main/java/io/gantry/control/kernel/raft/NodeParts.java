@@ -79,7 +79,7 @@ final class NodeParts implements ReplicaStateMachine.Events {
         notices = new CommitNotices(loop);
         var timeouts =
                 new ElectionTimeouts(config.timing().election(), config.timing().heartbeat());
-        contact = new LeaderContact(timeouts, config.clock());
+        contact = new LeaderContact(config.id(), timeouts, config.clock());
         var transport = new GatedNetty.Factory(tls, outgoing, gate, notices, timeouts, contact);
         machine = new ReplicaStateMachine(config, directory.seed(), applied, this);
         machine.witness(witness);

@@ -87,7 +87,8 @@ class DurabilityGateTest {
                 ratis(
                         (_, _, _) -> {
                             assertRefusedMeanwhile(() -> gate.vote(voting(4), asks("n1")));
-                            assertRefusedMeanwhile(() -> gate.campaign(voting(4), asks("n1")));
+                            assertRefusedMeanwhile(
+                                    () -> gate.campaign(voting(4)::requestVote, asks("n1")));
                             return reply(AppendResult.INCONSISTENCY, 4, 0);
                         });
         gate.append(slow, ENTRIES);
@@ -150,13 +151,13 @@ class DurabilityGateTest {
     @Test
     void onlyTheFirstVoteOfATermGetsOutWhateverRatisHasWritten() throws Exception {
         DurabilityGate gate = gate();
-        assertThatThrownBy(() -> gate.campaign(voting(4), asks("n2")))
+        assertThatThrownBy(() -> gate.campaign(voting(4)::requestVote, asks("n2")))
                 .isInstanceOf(ServerNotReadyException.class);
-        assertThat(gate.campaign(voting(4), asks("n1")).getTerm()).isEqualTo(4);
+        assertThat(gate.campaign(voting(4)::requestVote, asks("n1")).getTerm()).isEqualTo(4);
         writeVote("term=4\nvotedFor=n2\n");
         assertThatThrownBy(() -> gate.vote(voting(4), asks("n2")))
                 .isInstanceOf(ServerNotReadyException.class);
-        assertThat(gate.campaign(voting(4), asks("n1")).getTerm()).isEqualTo(4);
+        assertThat(gate.campaign(voting(4)::requestVote, asks("n1")).getTerm()).isEqualTo(4);
         assertThat(failures).isEmpty();
     }
 
@@ -166,7 +167,7 @@ class DurabilityGateTest {
         gate.shut("founding");
         assertThatThrownBy(() -> gate.vote(voting(4), asks("n1")))
                 .isInstanceOf(ServerNotReadyException.class);
-        assertThatThrownBy(() -> gate.campaign(voting(4), asks("n1")))
+        assertThatThrownBy(() -> gate.campaign(voting(4)::requestVote, asks("n1")))
                 .isInstanceOf(ServerNotReadyException.class);
         gate.open();
         assertThat(gate.vote(voting(4), asks("n1")).getTerm()).isEqualTo(4);
@@ -176,8 +177,9 @@ class DurabilityGateTest {
     void theVoteOfANodeThatHasNotBeenSentAnythingYetCounts() throws Exception {
         var nothing = TermIndexProto.newBuilder().setTerm(0).setIndex(-1).build();
         var something = TermIndexProto.newBuilder().setTerm(1).setIndex(0).build();
-        assertThat(gate().campaign(having(nothing), asks("n1")).hasLastEntry()).isFalse();
-        assertThat(gate().campaign(having(something), asks("n1")).getLastEntry())
+        assertThat(gate().campaign(having(nothing)::requestVote, asks("n1")).hasLastEntry())
+                .isFalse();
+        assertThat(gate().campaign(having(something)::requestVote, asks("n1")).getLastEntry())
                 .isEqualTo(something);
     }
 

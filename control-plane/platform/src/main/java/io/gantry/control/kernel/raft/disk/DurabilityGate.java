@@ -18,8 +18,8 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,14 +113,16 @@ public final class DurabilityGate {
 
     /** What this node asks of others, as a candidate who has voted for itself. */
     public RequestVoteReplyProto campaign(
-            RaftServerProtocol others, RequestVoteRequestProto request) throws IOException {
+            CheckedFunction<RequestVoteRequestProto, RequestVoteReplyProto, IOException> send,
+            RequestVoteRequestProto request)
+            throws IOException {
         checkOpen();
         if (!request.getPreVote()) {
             String self = request.getServerRequest().getRequestorId().toStringUtf8();
             // Entries of the last leader must be in the log before any of this node's.
             keep(lock.vote(() -> new VoteFile(request.getCandidateTerm(), self)));
         }
-        return withoutDoubt(others.requestVote(request));
+        return withoutDoubt(send.apply(request));
     }
 
     /**

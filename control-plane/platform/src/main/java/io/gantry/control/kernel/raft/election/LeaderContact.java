@@ -15,11 +15,13 @@ public final class LeaderContact {
 
     private final ElectionTimeouts timeouts;
     private final Clock clock;
+    private final CandidateChoice choice;
     private final AtomicInteger serving = new AtomicInteger();
     private volatile Contact last;
     private volatile long abstainUntilNanos;
 
-    public LeaderContact(ElectionTimeouts timeouts, Clock clock) {
+    public LeaderContact(String self, ElectionTimeouts timeouts, Clock clock) {
+        this.choice = new CandidateChoice(self, clock, timeouts.configured());
         this.timeouts = timeouts;
         this.clock = clock;
         this.last = new Contact(-1, clock.nanoTime(), false);
@@ -52,12 +54,18 @@ public final class LeaderContact {
                 last = new Contact(term, clock.nanoTime(), isVote);
                 if (!isVote) {
                     timeouts.leaderSeen(term);
+                    choice.reset();
                 }
             }
             return reply;
         } finally {
             serving.decrementAndGet();
         }
+    }
+
+    /** Whom this node supports since it last heard from a leader. */
+    public CandidateChoice choice() {
+        return choice;
     }
 
     public boolean isServing() {
