@@ -235,7 +235,7 @@ final class TaskDriver implements WorkerTasks {
     private boolean isOverdue() {
         Fence current = fence;
         // Most tasks need no lease, and its age is read from a file of the kernel.
-        if (current == null || !state.open().values().anyMatch(LocalTask::isLeased)) {
+        if (current == null || !state.hasLeasedTasks()) {
             return false;
         }
         long age = current.ageMillis();

@@ -17,7 +17,6 @@ import io.gantry.worker.core.AgentSettings;
 import io.gantry.worker.core.AgentState;
 import io.gantry.worker.core.ContainerKey;
 import io.gantry.worker.core.FoundContainer;
-import io.gantry.worker.core.LocalTask;
 import io.gantry.worker.dataplane.BalancerHost;
 import io.gantry.worker.docker.DockerRuntime;
 import io.gantry.worker.docker.DockerSettings;
@@ -475,8 +474,7 @@ public final class WorkerAgent implements AutoCloseable {
     /** Tells the nodes that another process will take over, and waits for their answer. */
     public void announceRestart() {
         // Leases expire whatever the nodes know, so the new process must not be delayed.
-        long seconds =
-                state().open().values().anyMatch(LocalTask::isLeased) ? 1 : MAX_ANNOUNCE_SECONDS;
+        long seconds = state().hasLeasedTasks() ? 1 : MAX_ANNOUNCE_SECONDS;
         var announced = new CompletableFuture<Boolean>();
         Objects.requireNonNull(logic.get()).announceRestart(announced::complete);
         if (announced.completeOnTimeout(false, seconds, TimeUnit.SECONDS).join()) {

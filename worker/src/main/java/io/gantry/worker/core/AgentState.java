@@ -42,6 +42,10 @@ public record AgentState(
         }
     }
 
+    public boolean hasLeasedTasks() {
+        return open.values().anyMatch(LocalTask::isLeased);
+    }
+
     public static AgentState of(Collection<LocalTask> tasks) {
         SortedTable.Editor<String, LocalTask> table = SortedTable.<String, LocalTask>empty().edit();
         tasks.forEach(task -> table.put(task.arn(), task));

@@ -13,7 +13,7 @@ public final class AnnouncedRestart {
     private static final long MAX_MILLIS = 5 * 60_000;
 
     /** Precedes the time in the attribute's value once the new process has registered. */
-    private static final String REGISTERED = "registered:";
+    private static final String REGISTERED = "registered";
 
     private AnnouncedRestart() {}
 
@@ -28,7 +28,7 @@ public final class AnnouncedRestart {
             return after;
         }
         var attributes = new TreeMap<>(after.attributes());
-        attributes.put(ATTRIBUTE, (announced ? "" : REGISTERED) + nowMillis);
+        attributes.put(ATTRIBUTE, (announced ? "" : REGISTERED + ':') + nowMillis);
         return after.having(attributes);
     }
 
@@ -39,7 +39,7 @@ public final class AnnouncedRestart {
 
     /** Discards an expired announcement, such as one that committed after the restart had ended. */
     public static Worker afterDisconnection(View view, Worker worker, long nowMillis) {
-        String since = value(worker).replace(REGISTERED, "");
+        String since = value(worker).replace(REGISTERED + ':', "");
         return since.matches("[0-9]{1,18}") && nowMillis - Long.parseLong(since) > MAX_MILLIS
                 ? ended(view, worker)
                 : worker;
@@ -50,9 +50,12 @@ public final class AnnouncedRestart {
     }
 
     private static Worker ended(View view, Worker worker) {
+        if (!isInProgress(view, worker)) {
+            return worker;
+        }
         var attributes = new TreeMap<>(worker.attributes());
         attributes.remove(ATTRIBUTE);
-        return isInProgress(view, worker) ? worker.having(attributes) : worker;
+        return worker.having(attributes);
     }
 
     /** Whether a restart explains this much silence, by the tags of the cluster and the service. */
