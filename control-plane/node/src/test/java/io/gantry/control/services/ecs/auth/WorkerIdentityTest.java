@@ -10,129 +10,30 @@ import io.gantry.common.wire.Caller;
 import io.gantry.common.wire.Identity;
 import io.gantry.control.Modules;
 import io.gantry.control.TestNode;
-import io.gantry.control.admin.Why;
-import io.gantry.control.admin.WorkerKeyCalls;
 import io.gantry.control.aws.Authorizer;
 import io.gantry.control.aws.auth.RoleKeys;
 import io.gantry.control.aws.policy.Permission;
-import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.services.ecs.core.command.InstanceCommand;
 import io.gantry.control.services.ecs.core.command.WorkerKeyCommand;
-import io.gantry.control.services.ecs.core.state.EcsTables;
-import io.gantry.control.services.ecs.core.state.Footprint;
-import io.gantry.control.services.ecs.core.state.TaskDefinitionRow;
-import io.gantry.control.services.ecs.core.state.Worker;
 import io.gantry.control.services.ecs.workerauth.WorkerPrincipals;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.ecs.EcsClient;
 import software.amazon.awssdk.services.ecs.model.Attribute;
-import software.amazon.awssdk.services.ecs.model.ContainerDefinition;
-import software.amazon.awssdk.services.ecs.model.RegisterContainerInstanceRequest;
-import software.amazon.awssdk.services.ecs.model.RegisterTaskDefinitionRequest;
-import software.amazon.awssdk.services.ecs.model.Resource;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
-import tools.jackson.databind.node.JsonNodeFactory;
 
 @SuppressWarnings("unchecked") // The SDK takes varargs of consumers.
-final class WorkerIdentityTest {
-    private static final List<String> CAPABILITIES =
-            List.of(
-                    "ecs.capability.secrets.ssm.environment-variables",
-                    "ecs.capability.secrets.asm.environment-variables",
-                    "com.amazonaws.ecs.capability.logging-driver.awslogs",
-                    "gantry.capability.awslogs",
-                    "ecs.capability.execution-role-awslogs",
-                    "com.amazonaws.ecs.capability.privileged-container",
-                    "ecs.capability.pid-ipc-namespace-sharing",
-                    "ecs.capability.docker-plugin.local");
-
-    private final TestNode node;
-    private final EcsClient root;
-
-    WorkerIdentityTest() {
-        node = new TestNode();
-        root = node.client(EcsClient.builder());
-        root.createCluster(c -> c.clusterName("default"));
-    }
-
-    private record Agent(AwsCredentials key, EcsClient ecs, String arn) {
-        WorkerId id() {
-            return WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1));
-        }
-    }
-
-    private AwsCredentials key(String name) {
-        var key =
-                new WorkerKeyCalls(node.log, node.log, node.context.random())
-                        .create(
-                                new AccountRegion(TestNode.REGION, TestNode.ACCOUNT),
-                                "default",
-                                name);
-        return AwsBasicCredentials.create(key.id(), key.secret());
-    }
-
-    private static RegisterContainerInstanceRequest.Builder registration(String... forbidden) {
-        var attributes = new ArrayList<Attribute>();
-        CAPABILITIES.forEach(name -> attributes.add(Attribute.builder().name(name).build()));
-        List.of(forbidden)
-                .forEach(
-                        name ->
-                                attributes.add(
-                                        Attribute.builder().name(name).value("false").build()));
-        return RegisterContainerInstanceRequest.builder()
-                .attributes(attributes)
-                .totalResources(
-                        Resource.builder().name("CPU").integerValue(4096).build(),
-                        Resource.builder().name("MEMORY").integerValue(4096).build());
-    }
-
-    private Agent agent(String name, String... forbidden) {
-        AwsCredentials key = key(name);
-        EcsClient ecs = node.client(EcsClient.builder(), TestNode.REGION, key);
-        var agent =
-                new Agent(
-                        key,
-                        ecs,
-                        ecs.registerContainerInstance(registration(forbidden).build())
-                                .containerInstance()
-                                .containerInstanceArn());
-        node.submit(
-                new InstanceCommand.ConnectWorker(
-                        agent.id(), "n1", new Worker.AgentVersion(null, null, null)));
-        return agent;
-    }
-
-    private String define(
-            Consumer<RegisterTaskDefinitionRequest.Builder> task,
-            Consumer<ContainerDefinition.Builder> container) {
-        return root.registerTaskDefinition(
-                        task.andThen(
-                                t ->
-                                        t.family("web")
-                                                .containerDefinitions(
-                                                        container.andThen(
-                                                                c ->
-                                                                        c.name("web")
-                                                                                .image("busybox")
-                                                                                .memory(64)))))
-                .taskDefinition()
-                .taskDefinitionArn();
-    }
-
+final class WorkerIdentityTest extends WorkerFixture {
     private String start(Agent agent, String definition) {
         return root.startTask(s -> s.taskDefinition(definition).containerInstances(agent.arn()))
                 .tasks()
@@ -440,102 +341,5 @@ final class WorkerIdentityTest {
                 node.restored().client(EcsClient.builder(), TestNode.REGION, revoked.key());
         assertThatThrownBy(() -> afterRestore.registerContainerInstance(registration().build()))
                 .hasMessageContaining("The key of this worker was revoked.");
-    }
-
-    private void assertForbidden(String definition, String explanation) {
-        assertThat(root.runTask(r -> r.taskDefinition(definition)).failures())
-                .singleElement()
-                .satisfies(failure -> assertThat(failure.reason()).isEqualTo("ATTRIBUTE"));
-        String service = "s" + definition.substring(definition.lastIndexOf(':') + 1);
-        root.createService(s -> s.serviceName(service).taskDefinition(definition).desiredCount(1));
-        assertThat(
-                        new Why(node.log)
-                                .answer(
-                                        JsonNodeFactory.instance
-                                                .objectNode()
-                                                .put("subject", service)
-                                                .put("cluster", "default"))
-                                .toString())
-                .contains(explanation);
-    }
-
-    @Test
-    void placementRespectsWhatAWorkerForbids() {
-        agent(
-                "w1",
-                "gantry.allow-privileged",
-                "gantry.allow-host-mounts",
-                "gantry.allow-host-network");
-        String privileged = "forbids privileged containers (allow-privileged: false)";
-        assertForbidden(define(_ -> {}, c -> c.privileged(true)), privileged);
-        assertForbidden(
-                define(
-                        _ -> {},
-                        c -> c.linuxParameters(l -> l.capabilities(k -> k.add("NET_ADMIN")))),
-                privileged);
-        assertForbidden(
-                define(
-                        _ -> {},
-                        c -> c.linuxParameters(l -> l.devices(d -> d.hostPath("/dev/sda")))),
-                privileged);
-        assertForbidden(define(t -> t.pidMode("host"), _ -> {}), privileged);
-        assertForbidden(define(t -> t.networkMode("host"), _ -> {}), "forbids the host network");
-        assertForbidden(
-                define(t -> t.volumes(v -> v.name("v").host(h -> h.sourcePath("/etc"))), _ -> {}),
-                "forbids host mounts");
-        assertForbidden(
-                define(
-                        t ->
-                                t.volumes(
-                                        v ->
-                                                v.name("v")
-                                                        .dockerVolumeConfiguration(
-                                                                d ->
-                                                                        d.scope("task")
-                                                                                .driverOpts(
-                                                                                        Map.of(
-                                                                                                "type",
-                                                                                                "none",
-                                                                                                "o",
-                                                                                                "bind",
-                                                                                                "device",
-                                                                                                "/")))),
-                        _ -> {}),
-                "forbids host mounts");
-        String confined =
-                define(
-                        t -> t.volumes(v -> v.name("v")),
-                        c -> c.dockerSecurityOptions("no-new-privileges"));
-        assertThat(root.runTask(r -> r.taskDefinition(confined)).tasks()).hasSize(1);
-    }
-
-    @Test
-    void aDefinitionStoredWithoutRequirementsGetsThemWhenARestrictedWorkerRegisters() {
-        define(t -> t.networkMode("host"), _ -> {});
-        var definitions = node.log.state().get(EcsTables.TASK_DEFINITIONS);
-        TaskDefinitionRow row = definitions.values().findFirst().orElseThrow();
-        var old =
-                new TaskDefinitionRow(
-                        row.key(),
-                        row.definition(),
-                        row.tags(),
-                        new Footprint(row.footprint().resources(), List.of(), List.of()));
-        var upgraded =
-                new TestNode(
-                        node.log
-                                .state()
-                                .with(EcsTables.TASK_DEFINITIONS, definitions.put(row.key(), old)));
-        EcsClient ecs = upgraded.client(EcsClient.builder());
-        String arn =
-                ecs.registerContainerInstance(registration("gantry.allow-host-network").build())
-                        .containerInstance()
-                        .containerInstanceArn();
-        upgraded.submit(
-                new InstanceCommand.ConnectWorker(
-                        WorkerId.parse(arn.substring(arn.lastIndexOf('/') + 1)),
-                        "n1",
-                        new Worker.AgentVersion(null, null, null)));
-        assertThat(ecs.runTask(r -> r.taskDefinition("web")).failures().getFirst().reason())
-                .isEqualTo("ATTRIBUTE");
     }
 }
