@@ -9,6 +9,7 @@ import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -26,6 +27,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class ElectionTest {
     /** Delays by Ratis' injection point and the prefix of a node's threads. */
     private static final Map<String, Map<String, Duration>> DELAYS = new ConcurrentHashMap<>();
+
+    /** The prefixes of the threads that have been delayed. */
+    private static final Set<String> DELAYED = ConcurrentHashMap.newKeySet();
 
     private static final String VOTE = "RaftServerImpl.requestVote";
     private static final String APPEND = "RaftServerImpl.appendEntries.logComplete";
@@ -112,32 +116,39 @@ class ElectionTest {
                     new LogTiming(
                             timeout, LogTiming.DEFAULT.heartbeat(), LogTiming.DEFAULT.submit()));
             nodes.startAll();
-            Group leader = nodes.node(settled(nodes)).group();
+            int number = settled(nodes);
+            Group leader = nodes.node(number).group();
             Group candidate = nodes.node(nodes.follower()).group();
             delay(nodes, VOTE, timeout.multipliedBy(3));
-            candidate.stand(leader.self());
-            Thread.sleep(500);
-
-            var division = candidate.division();
-            var request =
-                    RequestVoteRequestProto.newBuilder()
-                            .setServerRequest(
-                                    RaftRpcRequestProto.newBuilder()
-                                            .setRequestorId(leader.self().toByteString())
-                                            .setRaftGroupId(
-                                                    ProtoUtils.toRaftGroupIdProtoBuilder(
-                                                            division.getMemberId().getGroupId())))
-                            .setCandidateTerm(division.getInfo().getCurrentTerm() + 1)
-                            .setCandidateLastEntry(
-                                    division.getRaftLog().getLastEntryTermIndex().toProto())
-                            .build();
-            var vote = new FutureTask<>(() -> division.getRaftServer().requestVote(request));
-            Thread.ofVirtual().start(vote);
-            // Its own election would last for two timeouts at least.
-            assertThat(vote)
-                    .succeedsWithin(timeout)
-                    .matches(reply -> reply.getServerReply().getSuccess());
-            delay(nodes, VOTE, Duration.ZERO);
+            try {
+                assertThat(candidate.stand(leader.self())).isTrue();
+                String voter = "raft-rpc-" + nodes.peer(number).port() + '-';
+                Await.THREADS.until("its request has arrived", () -> DELAYED.contains(voter));
+                var division = candidate.division();
+                long term = division.getInfo().getCurrentTerm();
+                var request =
+                        RequestVoteRequestProto.newBuilder()
+                                .setServerRequest(
+                                        RaftRpcRequestProto.newBuilder()
+                                                .setRequestorId(leader.self().toByteString())
+                                                .setRaftGroupId(
+                                                        ProtoUtils.toRaftGroupIdProtoBuilder(
+                                                                division.getMemberId()
+                                                                        .getGroupId())))
+                                .setCandidateTerm(term + 1)
+                                .setCandidateLastEntry(
+                                        division.getRaftLog().getLastEntryTermIndex().toProto())
+                                .build();
+                assertThat(division.getInfo().isCandidate()).isTrue();
+                var vote = new FutureTask<>(() -> division.getRaftServer().requestVote(request));
+                Thread.ofVirtual().start(vote);
+                // Its own election would last for two timeouts at least.
+                assertThat(vote)
+                        .succeedsWithin(timeout)
+                        .matches(reply -> reply.getServerReply().getSuccess());
+            } finally {
+                delay(nodes, VOTE, Duration.ZERO);
+            }
         }
     }
 
@@ -178,6 +189,9 @@ class ElectionTest {
                 point,
                 (_, _, _) -> {
                     String thread = Thread.currentThread().getName().replaceFirst("\\d+$", "");
+                    if (delays.containsKey(thread)) {
+                        DELAYED.add(thread);
+                    }
                     try {
                         Thread.sleep(delays.getOrDefault(thread, Duration.ZERO));
                     } catch (InterruptedException closing) {

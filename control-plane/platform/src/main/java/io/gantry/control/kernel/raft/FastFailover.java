@@ -121,13 +121,13 @@ final class FastFailover {
             long term = group.division().getInfo().getCurrentTerm();
             if (leader.equals(group.leader())
                     && group.self().equals(heir(group.members(), peers.without(leader).join()))
-                    && !contact.isLaterThan(start)
-                    && contact.choice().tryStartElection(term)) {
-                log.atInfo()
-                        .addKeyValue("leader", leader)
-                        .addKeyValue("cause", cause)
-                        .log("the leader is lost; starting an election");
-                group.stand(leader);
+                    && !contact.isLaterThan(start)) {
+                if (contact.choice().tryStartElection(term, () -> group.stand(leader))) {
+                    log.atInfo()
+                            .addKeyValue("leader", leader)
+                            .addKeyValue("cause", cause)
+                            .log("the leader is lost; starting an election");
+                }
                 LockSupport.parkNanos(TICK.toNanos());
                 return;
             }

@@ -171,11 +171,11 @@ public final class Group {
         }
     }
 
-    /** Has this node ask for votes at once, as the leader may ask of it before it leaves. */
-    void stand(RaftPeerId leader) {
+    /** Starts an election without a pre-vote, as a leadership transfer does; false if rejected. */
+    boolean stand(RaftPeerId leader) {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         if (last == null) {
-            return;
+            return false;
         }
         var from =
                 RaftRpcRequestProto.newBuilder()
@@ -184,13 +184,16 @@ public final class Group {
                         .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(id))
                         .setCallId(nextCall());
         try {
-            server.startLeaderElection(
-                    StartLeaderElectionRequestProto.newBuilder()
-                            .setServerRequest(from)
-                            .setLeaderLastEntry(last.toProto())
-                            .build());
+            return server.startLeaderElection(
+                            StartLeaderElectionRequestProto.newBuilder()
+                                    .setServerRequest(from)
+                                    .setLeaderLastEntry(last.toProto())
+                                    .build())
+                    .getServerReply()
+                    .getSuccess();
         } catch (IOException closing) {
             log.atDebug().setCause(closing).log("this node does not stand for election");
+            return false;
         }
     }
 

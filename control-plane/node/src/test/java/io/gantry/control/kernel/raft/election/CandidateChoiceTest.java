@@ -13,46 +13,58 @@ class CandidateChoiceTest {
 
     @Test
     void aNodeThatGrantedAPreVoteStartsNoElection() {
-        assertThat(n2.tryGrantPreVote(1, "n3")).isTrue();
-        assertThat(n2.tryStartElection(1)).isFalse();
+        assertThat(n2.tryGrantPreVote(1, "n3", () -> true)).isTrue();
+        assertThat(n2.tryStartElection(1, () -> true)).isFalse();
     }
 
     @Test
     void aNodeThatIsAboutToStartAnElectionGrantsNoPreVote() {
-        assertThat(n2.tryStartElection(1)).isTrue();
-        assertThat(n2.tryGrantPreVote(1, "n1")).isFalse();
-        assertThat(n3.tryCountPreVote(1)).isTrue();
-        assertThat(n3.tryGrantPreVote(1, "n1")).isFalse();
-        assertThat(n3.tryCountPreVote(1)).isTrue();
+        assertThat(n2.tryStartElection(1, () -> true)).isTrue();
+        assertThat(n2.tryGrantPreVote(1, "n1", () -> true)).isFalse();
+        assertThat(n3.tryCountPreVote(1, true)).isTrue();
+        assertThat(n3.tryGrantPreVote(1, "n1", () -> true)).isFalse();
+        assertThat(n3.tryCountPreVote(1, true)).isTrue();
+    }
+
+    @Test
+    void aNodeWithoutARunningElectionGrantsPreVotes() {
+        assertThat(n2.tryStartElection(1, () -> false)).isFalse();
+        assertThat(n2.tryCountPreVote(1, false)).as("one of the two that five nodes need").isTrue();
+        assertThat(n2.tryGrantPreVote(1, "n3", () -> true)).isTrue();
+        n3.electionStarted(2);
+        assertThat(n3.tryGrantPreVote(2, "n2", () -> true)).isFalse();
+        assertThat(n3.tryGrantPreVote(2, "n2", () -> false)).isTrue();
+        time.advance(Duration.ofSeconds(1));
+        assertThat(n3.tryGrantPreVote(2, "n2", () -> true)).isTrue();
     }
 
     @Test
     void oneOfTwoSimultaneousCandidatesContinues() {
-        assertThat(n2.tryGrantPreVote(1, "n3")).isTrue();
-        assertThat(n3.tryGrantPreVote(1, "n2")).isTrue();
-        assertThat(n3.tryGrantPreVote(1, "n4")).isTrue();
-        assertThat(n3.tryCountPreVote(1)).isFalse();
-        assertThat(n2.tryCountPreVote(1)).isTrue();
-        assertThat(n2.tryGrantPreVote(1, "n3")).isFalse();
+        assertThat(n2.tryGrantPreVote(1, "n3", () -> true)).isTrue();
+        assertThat(n3.tryGrantPreVote(1, "n2", () -> true)).isTrue();
+        assertThat(n3.tryGrantPreVote(1, "n4", () -> true)).isTrue();
+        assertThat(n3.tryCountPreVote(1, true)).isFalse();
+        assertThat(n2.tryCountPreVote(1, true)).isTrue();
+        assertThat(n2.tryGrantPreVote(1, "n3", () -> true)).isFalse();
     }
 
     @Test
     void repeatedPreVotesDoNotExtendTheChoice() {
         for (int i = 0; i < 4; i++) {
-            assertThat(n2.tryGrantPreVote(1, "n1")).isTrue();
-            assertThat(n2.tryStartElection(1)).isFalse();
+            assertThat(n2.tryGrantPreVote(1, "n1", () -> true)).isTrue();
+            assertThat(n2.tryStartElection(1, () -> true)).isFalse();
             time.advance(Duration.ofMillis(250));
         }
-        assertThat(n2.tryGrantPreVote(1, "n1")).isTrue();
-        assertThat(n2.tryStartElection(1)).isTrue();
+        assertThat(n2.tryGrantPreVote(1, "n1", () -> true)).isTrue();
+        assertThat(n2.tryStartElection(1, () -> true)).isTrue();
     }
 
     @Test
     void aNewTermOrALeaderDiscardsTheChoice() {
-        assertThat(n2.tryGrantPreVote(1, "n1")).isTrue();
-        assertThat(n2.tryStartElection(2)).isTrue();
+        assertThat(n2.tryGrantPreVote(1, "n1", () -> true)).isTrue();
+        assertThat(n2.tryStartElection(2, () -> true)).isTrue();
         n2.reset();
-        assertThat(n2.tryGrantPreVote(2, "n1")).isTrue();
-        assertThat(n2.tryStartElection(2)).isFalse();
+        assertThat(n2.tryGrantPreVote(2, "n1", () -> true)).isTrue();
+        assertThat(n2.tryStartElection(2, () -> true)).isFalse();
     }
 }

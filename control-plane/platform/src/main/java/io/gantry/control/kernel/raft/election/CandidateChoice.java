@@ -2,59 +2,91 @@ package io.gantry.control.kernel.raft.election;
 
 import io.gantry.common.time.Clock;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
  * Keeps a node from both granting a pre-vote and starting an election, which would split the votes.
- * The first choice of a term binds for a limited time, so a candidate that cannot win blocks no
- * other. Terms are those before the election.
+ * A choice expires and is not renewed in its term, so a candidate that cannot win delays others
+ * once.
  */
 public final class CandidateChoice {
+    private record Choice(long term, String candidate, long nanos) {}
+
+    private static final Choice NONE = new Choice(-1, "", 0);
+
     private final String self;
     private final Clock clock;
-    private final Duration bindingTime;
-    private long term = -1;
-    private long chosenNanos;
-    private String chosen = "";
+    private final Duration lifetime;
 
-    public CandidateChoice(String self, Clock clock, Duration bindingTime) {
+    /** The lowest ID that has this node's pre-vote, in the term before the election. */
+    private Choice granted = NONE;
+
+    /** This node's last election. */
+    private Choice own = NONE;
+
+    public CandidateChoice(String self, Clock clock, Duration lifetime) {
         this.self = self;
         this.clock = clock;
-        this.bindingTime = bindingTime;
+        this.lifetime = lifetime;
     }
 
-    /** Chooses another node, unless this one is about to start an election. */
-    public synchronized boolean tryGrantPreVote(long candidateTerm, String candidate) {
-        return tryChoose(candidateTerm, candidate, !chosen.equals(self));
+    /** False during this node's own election. */
+    public synchronized boolean tryGrantPreVote(
+            long term, String candidate, BooleanSupplier isCandidate) {
+        if (term <= own.term() && isRecent(own) && isCandidate.getAsBoolean()) {
+            return false;
+        }
+        if (term > granted.term()) {
+            granted = new Choice(term, candidate, clock.nanoTime());
+        } else if (term == granted.term() && candidate.compareTo(granted.candidate()) < 0) {
+            granted = new Choice(term, candidate, granted.nanos());
+        }
+        return true;
     }
 
-    /** Chooses this node. Of two that granted each other's pre-votes, the lower ID continues. */
-    public synchronized boolean tryCountPreVote(long ownTerm) {
-        return tryChoose(ownTerm, self, self.compareTo(chosen) <= 0);
+    /**
+     * Of two nodes that granted each other's pre-votes, only the lower ID counts them.
+     *
+     * @param decisive whether this pre-vote is certain to start the election
+     */
+    public synchronized boolean tryCountPreVote(long term, boolean decisive) {
+        if (hasGranted(term) && granted.candidate().compareTo(self) < 0) {
+            return false;
+        }
+        if (decisive) {
+            electionStarted(term + 1);
+        }
+        return true;
     }
 
-    /** Chooses this node for an election without a pre-vote, unless it has chosen another. */
-    public synchronized boolean tryStartElection(long ownTerm) {
-        return tryChoose(ownTerm, self, chosen.equals(self));
+    /**
+     * Starts an election without a pre-vote, unless another node has this one's pre-vote. That
+     * takes Ratis' server lock inside this monitor, so no caller of this class may hold that lock.
+     */
+    public synchronized boolean tryStartElection(long term, BooleanSupplier start) {
+        if (hasGranted(term) || !start.getAsBoolean()) {
+            return false;
+        }
+        electionStarted(term + 1);
+        return true;
     }
 
-    /** Discards the choice, because the term still has a leader. */
+    /** Restarts the lifetime, of which writing the new term may have taken much. */
+    public synchronized void electionStarted(long newTerm) {
+        own = new Choice(newTerm, self, clock.nanoTime());
+    }
+
+    /** Discards the choices, because the term has a leader. */
     synchronized void reset() {
-        term = -1;
+        granted = NONE;
+        own = NONE;
     }
 
-    private boolean tryChoose(long candidateTerm, String candidate, boolean compatible) {
-        if (candidateTerm > term) {
-            term = candidateTerm;
-            chosenNanos = clock.nanoTime();
-            chosen = candidate;
-            return true;
-        }
-        if (candidateTerm < term || clock.nanoTime() - chosenNanos >= bindingTime.toNanos()) {
-            return true;
-        }
-        if (compatible && candidate.compareTo(chosen) < 0) {
-            chosen = candidate;
-        }
-        return compatible;
+    private boolean hasGranted(long term) {
+        return granted.term() == term && isRecent(granted);
+    }
+
+    private boolean isRecent(Choice choice) {
+        return clock.nanoTime() - choice.nanos() < lifetime.toNanos();
     }
 }

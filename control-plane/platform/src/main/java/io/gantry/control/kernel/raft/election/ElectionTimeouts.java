@@ -81,11 +81,6 @@ public final class ElectionTimeouts implements DivisionProperties {
         var _ = backoff.observe(term, true);
     }
 
-    /** Whether this node still waits for the votes or pre-votes that it requested in a term. */
-    public boolean awaitsVotes(long term) {
-        return node().isCandidate() && term() == term;
-    }
-
     long term() {
         return node().getCurrentTerm();
     }

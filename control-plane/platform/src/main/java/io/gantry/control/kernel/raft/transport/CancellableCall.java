@@ -9,7 +9,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.util.IOUtils;
 
-/** Waits for a blocking call only while its result is needed, and interrupts it otherwise. */
+/**
+ * Waits for a blocking call only while its result is needed, and interrupts it otherwise. It takes
+ * a thread, because connecting blocks too.
+ */
 final class CancellableCall {
     private static final long POLL_MILLIS = 10;
 

@@ -3,21 +3,18 @@ package io.gantry.control.kernel.raft.transport;
 import io.gantry.control.kernel.raft.disk.DurabilityGate;
 import io.gantry.control.kernel.raft.election.ElectionTimeouts;
 import io.gantry.control.kernel.raft.election.LeaderContact;
-import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
@@ -82,19 +79,13 @@ public final class GatedNetty implements RpcType {
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
             RaftServer gated = wrap(RaftServer.class, server, request -> receive(server, request));
             RaftServerRpc others = new RaftTransport(gated, tls, outgoing, timeouts::voteTimeout);
-            return wrap(RaftServerRpc.class, others, request -> send(others, request));
+            return wrap(RaftServerRpc.class, others, request -> send(server, others, request));
         }
 
         private @Nullable Object receive(RaftServer server, Object request) throws Exception {
             return switch (request) {
-                case RequestVoteRequestProto vote when vote.getPreVote() -> {
-                    String candidate = vote.getServerRequest().getRequestorId().toStringUtf8();
-                    yield grantedOnlyIf(
-                            gate.vote(server, vote),
-                            () ->
-                                    contact.choice()
-                                            .tryGrantPreVote(vote.getCandidateTerm(), candidate));
-                }
+                case RequestVoteRequestProto vote when vote.getPreVote() ->
+                        votes(server).receivePreVote(vote);
                 case RequestVoteRequestProto vote ->
                         contact.serveCandidate(
                                 vote.getCandidateTerm(),
@@ -118,45 +109,25 @@ public final class GatedNetty implements RpcType {
             };
         }
 
-        private @Nullable Object send(RaftServerRpc others, Object request) throws Exception {
+        private VoteRequests votes(RaftServer server) {
+            return new VoteRequests(server, gate, contact.choice());
+        }
+
+        private @Nullable Object send(RaftServer server, RaftServerRpc others, Object request)
+                throws Exception {
             return switch (request) {
                 case RequestVoteRequestProto vote
                         when vote.getPreVote() && !contact.allowsCampaign() ->
                         throw new ServerNotReadyException(
                                 "another node leads or has this node's vote");
-                case RequestVoteRequestProto vote -> requestVote(others, vote);
+                case RequestVoteRequestProto vote ->
+                        votes(server)
+                                .send(vote, () -> reconnecting(() -> others.requestVote(vote)));
                 case AppendEntriesRequestProto entries ->
                         reconnecting(() -> others.appendEntries(entries));
                 default -> null;
             };
         }
-
-        /**
-         * A former candidate answers no candidate or leader until its own requests have ended, and
-         * Ratis lets it wait for a silent node until its timeout. So they are cancelled.
-         */
-        private RequestVoteReplyProto requestVote(
-                RaftServerRpc others, RequestVoteRequestProto vote) throws IOException {
-            long term = vote.getCandidateTerm();
-            Callable<RequestVoteReplyProto> call =
-                    () -> reconnecting(() -> others.requestVote(vote));
-            RequestVoteReplyProto reply =
-                    gate.campaign(
-                            _ -> CancellableCall.run(call, () -> timeouts.awaitsVotes(term)), vote);
-            return vote.getPreVote()
-                    ? grantedOnlyIf(reply, () -> contact.choice().tryCountPreVote(term))
-                    : reply;
-        }
-    }
-
-    private static RequestVoteReplyProto grantedOnlyIf(
-            RequestVoteReplyProto reply, BooleanSupplier allowed) {
-        if (!reply.getServerReply().getSuccess() || allowed.getAsBoolean()) {
-            return reply;
-        }
-        return reply.toBuilder()
-                .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
-                .build();
     }
 
     /**
