@@ -53,6 +53,7 @@ class CandidateChoiceTest {
         for (int i = 0; i < 4; i++) {
             assertThat(n2.tryGrantPreVote(1, "n1", () -> true)).isTrue();
             assertThat(n2.tryStartElection(1, () -> true)).isFalse();
+            assertThat(n2.untilGrantExpires(1)).hasMillis(1_000 - 250L * i);
             time.advance(Duration.ofMillis(250));
         }
         assertThat(n2.tryGrantPreVote(1, "n1", () -> true)).isTrue();

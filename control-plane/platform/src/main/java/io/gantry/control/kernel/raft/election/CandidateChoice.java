@@ -33,7 +33,7 @@ public final class CandidateChoice {
     /** False during this node's own election. */
     public synchronized boolean tryGrantPreVote(
             long term, String candidate, BooleanSupplier isCandidate) {
-        if (term <= own.term() && isRecent(own) && isCandidate.getAsBoolean()) {
+        if (term <= own.term() && remaining(own).isPositive() && isCandidate.getAsBoolean()) {
             return false;
         }
         if (term > granted.term()) {
@@ -71,6 +71,11 @@ public final class CandidateChoice {
         return true;
     }
 
+    /** Zero or less if no pre-vote that this node granted in that term is in effect. */
+    public synchronized Duration untilGrantExpires(long term) {
+        return granted.term() == term ? remaining(granted) : Duration.ZERO;
+    }
+
     /** Restarts the lifetime, of which writing the new term may have taken much. */
     public synchronized void electionStarted(long newTerm) {
         own = new Choice(newTerm, self, clock.nanoTime());
@@ -83,10 +88,10 @@ public final class CandidateChoice {
     }
 
     private boolean hasGranted(long term) {
-        return granted.term() == term && isRecent(granted);
+        return untilGrantExpires(term).isPositive();
     }
 
-    private boolean isRecent(Choice choice) {
-        return clock.nanoTime() - choice.nanos() < lifetime.toNanos();
+    private Duration remaining(Choice choice) {
+        return lifetime.minusNanos(clock.nanoTime() - choice.nanos());
     }
 }

@@ -62,7 +62,7 @@ public final class ElectionTimeouts implements DivisionProperties {
         return field;
     }
 
-    Duration configured() {
+    public Duration configured() {
         return Duration.ofMillis(timeoutMillis);
     }
 

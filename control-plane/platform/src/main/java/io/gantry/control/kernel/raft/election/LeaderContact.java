@@ -89,7 +89,7 @@ public final class LeaderContact {
         }
         Contact contact = last;
         Duration wait = contact.isVote() ? timeouts.current() : timeouts.configured();
-        return contact.term() < timeouts.term()
-                || clock.nanoTime() - contact.nanos() >= wait.toNanos();
+        return clock.nanoTime() - contact.nanos() >= wait.toNanos()
+                || contact.term() < timeouts.term();
     }
 }

@@ -18,7 +18,6 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
-import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServer;
@@ -84,13 +83,7 @@ public final class GatedNetty implements RpcType {
 
         private @Nullable Object receive(RaftServer server, Object request) throws Exception {
             return switch (request) {
-                case RequestVoteRequestProto vote when vote.getPreVote() ->
-                        votes(server).receivePreVote(vote);
-                case RequestVoteRequestProto vote ->
-                        contact.serveCandidate(
-                                vote.getCandidateTerm(),
-                                () -> gate.vote(server, vote),
-                                reply -> reply.getServerReply().getSuccess());
+                case RequestVoteRequestProto vote -> votes(server).receive(vote);
                 case AppendEntriesRequestProto entries ->
                         contact.serveLeader(
                                 entries.getLeaderTerm(),
@@ -110,16 +103,12 @@ public final class GatedNetty implements RpcType {
         }
 
         private VoteRequests votes(RaftServer server) {
-            return new VoteRequests(server, gate, contact.choice());
+            return new VoteRequests(server, gate, timeouts, contact);
         }
 
         private @Nullable Object send(RaftServer server, RaftServerRpc others, Object request)
                 throws Exception {
             return switch (request) {
-                case RequestVoteRequestProto vote
-                        when vote.getPreVote() && !contact.allowsCampaign() ->
-                        throw new ServerNotReadyException(
-                                "another node leads or has this node's vote");
                 case RequestVoteRequestProto vote ->
                         votes(server)
                                 .send(vote, () -> reconnecting(() -> others.requestVote(vote)));
