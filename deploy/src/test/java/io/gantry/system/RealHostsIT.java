@@ -29,6 +29,11 @@ final class RealHostsIT {
     private static final Map<String, ?> VOLUME =
             Map.of("volumes", List.of(Map.of("name", "data", "configuredAtLaunch", true)));
 
+    /** The call of "firewall-cmd --reload", whose fixed timeout is too short under emulation. */
+    private static final String RELOAD_FIREWALLD =
+            "busctl --timeout=%d call org.fedoraproject.FirewallD1 /org/fedoraproject/FirewallD1 org.fedoraproject.FirewallD1 reload"
+                    .formatted(VirtualMachine.LIMIT.toSeconds());
+
     private VmInstallation installation;
     private Host lan;
     private VmTasks tasks;
@@ -156,7 +161,7 @@ final class RealHostsIT {
     void theStackOutlivesAFlushAndAReloadOfTheFirewalls() {
         JsonNode before = web.tasks();
         installation.machines.getFirst().run("nft flush ruleset; ufw --force enable");
-        installation.machines.getLast().run("nft flush ruleset; firewall-cmd --reload");
+        installation.machines.getLast().run("nft flush ruleset; " + RELOAD_FIREWALLD);
         web.awaitBothTasks();
         assertThat(web.tasks()).isEqualTo(before);
     }
