@@ -40,6 +40,7 @@ main() {
     cp -- "$repository/LICENSE" "$repository/NOTICE" "$target"
     sed 's|](\.\./docs/|](docs/|g' "$repository/deploy/README.md" >"$target/README.md"
     cp -R -- "$repository/docs" "$target/docs"
+    find "$target/docs" -name '*.md' -exec sed -i 's|\.\./deploy/README\.md|../README.md|g' -- {} +
     mkdir -- "$target/examples"
     cp -R -- "$repository/examples/experiments" "$target/examples"
     make_runtime "$target/runtime"
