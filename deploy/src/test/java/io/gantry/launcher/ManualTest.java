@@ -37,8 +37,12 @@ class ManualTest {
 
     @Test
     void relativeLinksResolve() throws IOException {
+        assertLinksResolve(ROOT);
+    }
+
+    static void assertLinksResolve(Path directory) throws IOException {
         var links = new ArrayList<Link>();
-        for (Path page : pages(ROOT)) {
+        for (Path page : pages(directory)) {
             links.addAll(links(page));
         }
         assertResolve(links);
