@@ -78,6 +78,14 @@
         <spotless.version>3.11.0</spotless.version>
         <!-- Short tests end before the optimizing compiler pays for the core that it takes. -->
         <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+        <!-- Tests with real clocks need short pauses. -->
+        <test.gc>-XX:+UseG1GC</test.gc>
+        <!-- For Surefire and Failsafe. The inlining limits are those of control-plane.args. -->
+        <argLine>
+            ${test.jit} -XX:FreqInlineSize=60 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800
+            ${test.gc} -XX:InitialRAMPercentage=5 -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders
+            -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+        </argLine>
     </properties>
 
     <dependencyManagement>
@@ -1010,7 +1018,6 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <version>3.5.6</version>
                 <configuration>
-                    <argLine>${test.jit} -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
                     <trimStackTrace>false</trimStackTrace>
                 </configuration>
             </plugin>
@@ -1039,6 +1046,7 @@
                                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                                 <arg>-J-XX:+UseParallelGC</arg>
                                 <arg>-J-Xms1g</arg>
+                                <arg>-J-XX:+UseTransparentHugePages</arg>
                                 <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
                                 <arg>-XDcompilePolicy=simple</arg>
                                 <arg>--should-stop=ifError=FLOW</arg>

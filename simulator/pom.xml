@@ -14,6 +14,7 @@
 
     <properties>
         <test.jit>-XX:+TieredCompilation</test.jit>
+        <test.gc>-XX:+UseParallelGC</test.gc>
     </properties>
 
     <dependencies>

@@ -12,6 +12,10 @@
     <artifactId>control-plane</artifactId>
     <name>Gantry control plane: node</name>
 
+    <properties>
+        <test.jit>-XX:+TieredCompilation</test.jit>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.gantry</groupId>

@@ -16,15 +16,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Checks every served operation and every resource against its {@link ServiceContract}. */
+/**
+ * Checks every served operation and every resource against its {@link ServiceContract}. It keeps a
+ * core busy for minutes, so it runs beside other tests, after those of Raft groups have started.
+ */
+@Execution(ExecutionMode.CONCURRENT)
+@Order(Integer.MAX_VALUE)
 final class ServiceContractTest {
     @TempDir Path auditDirectory;
 
     @TestFactory
+    @Execution(ExecutionMode.SAME_THREAD)
     Stream<DynamicTest> everyServiceKeepsItsContract() {
         ApiCatalog catalog = new TestNode().catalog;
         var served = new TreeMap<String, Set<String>>();
