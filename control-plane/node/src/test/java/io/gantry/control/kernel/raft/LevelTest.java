@@ -82,7 +82,9 @@ class LevelTest {
             // One that has seen the level, started with an older release.
             int downgraded = nodes.follower();
             Path mark = nodes.directory(downgraded).resolve("feature-level");
-            Await.THREADS.until("level noted", () -> Files.exists(mark));
+            Await.THREADS.until(
+                    "level 2 noted",
+                    () -> Files.exists(mark) && Files.readString(mark).equals("2\n"));
             nodes.crash(downgraded);
             nodes.release(downgraded, OLD);
             assertThatThrownBy(() -> nodes.start(downgraded))
