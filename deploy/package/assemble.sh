@@ -28,34 +28,6 @@ make_runtime() {
     sed -i -E '/^security\.provider\.([6-9]|[0-9]{2})=/d' "$1/conf/security/java.security"
 }
 
-# Prints a page of docs. A link to a file that only the source tree has becomes its path.
-rewrite_links() {
-    local text link label path
-    text=$(<"$1")
-    while IFS= read -r link; do
-        label=${link%%]*} label=${label#[}
-        path=${link#*]\(} path=${path%%[#)]*}
-        path=$(realpath -m --relative-to="$repository" -- "${1%/*}/$path")
-        case $path in
-            docs/* | deploy/README.md | examples/experiments*) ;;
-            "${label//\`/}") text=${text//"$link"/"$label (in the source tree)"} ;;
-            *) text=${text//"$link"/"$label (\`$path\` in the source tree)"} ;;
-        esac
-    done < <(grep -o '\[[^][]*](\.\./[^)]*)' -- "$1")
-    printf '%s\n' "${text//..\/deploy\/README.md/../README.md}"
-}
-
-copy_manual() {
-    local page
-    sed 's|](\.\./docs/|](docs/|g' "$repository/deploy/README.md" >"$1/README.md"
-    cp -R -- "$repository/docs" "$1/docs"
-    find "$1/docs" -name '*.md' -printf 'docs/%P\n' | while IFS= read -r page; do
-        rewrite_links "$repository/$page" >"$1/$page"
-    done
-    mkdir -- "$1/examples"
-    cp -R -- "$repository/examples/experiments" "$1/examples"
-}
-
 main() {
     local distribution target=$2
     distribution=$(cd -- "$1" && pwd) || exit
@@ -66,7 +38,7 @@ main() {
     cp -R -- "$distribution/lib" "$distribution/jvm" "$target"
     cp -R -- "$here/bin" "$here/conf" "$here/systemd" "$target"
     cp -- "$repository/LICENSE" "$repository/NOTICE" "$target"
-    copy_manual "$target"
+    "$here/manual.sh" "$target"
     make_runtime "$target/runtime"
     chmod -R u+w,go-w,a+rX -- "$target"
     # The caches remember the times of the jars, so these come first.

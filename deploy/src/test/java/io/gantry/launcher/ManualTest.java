@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Every reference to the manual leads to a page and a heading that exist. */
 class ManualTest {
@@ -40,7 +41,18 @@ class ManualTest {
         assertLinksResolve(ROOT);
     }
 
-    static void assertLinksResolve(Path directory) throws IOException {
+    @Test
+    void thePackagedManualsLinksResolve(@TempDir Path target) throws Exception {
+        Process copy =
+                new ProcessBuilder("package/manual.sh", target.toString())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(copy.getInputStream().readAllBytes(), UTF_8);
+        assertThat(copy.waitFor()).as(output).isZero();
+        assertLinksResolve(target);
+    }
+
+    private static void assertLinksResolve(Path directory) throws IOException {
         var links = new ArrayList<Link>();
         for (Path page : pages(directory)) {
             links.addAll(links(page));

@@ -63,7 +63,6 @@ final class PackageIT {
         }
         assertThatItsCacheFits(program, "launcher");
         assertThatNoSecurityProviderIsMissing(program.resolve("runtime"));
-        ManualTest.assertLinksResolve(program);
 
         int port = TestPorts.reserve(10);
         Path data = directory.resolve("node");
