@@ -76,16 +76,16 @@
         <nullaway.version>0.14.3</nullaway.version>
         <google-java-format.version>1.35.0</google-java-format.version>
         <spotless.version>3.11.0</spotless.version>
-        <!-- Short tests end before the optimizing compiler pays for the core that it takes. -->
+        <!-- In tests that are short or mostly wait, the optimizing compiler costs more than it saves. -->
         <test.jit>-XX:TieredStopAtLevel=1</test.jit>
         <!-- Tests with real clocks need short pauses. -->
         <test.gc>-XX:+UseG1GC</test.gc>
-        <!-- For Surefire and Failsafe. The inlining limits are those of control-plane.args. -->
-        <argLine>
+        <!-- With less inlining, the optimizing compiler finishes sooner. -->
+        <test.jvm>
             ${test.jit} -XX:FreqInlineSize=60 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800
             ${test.gc} -XX:InitialRAMPercentage=5 -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders
             -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
-        </argLine>
+        </test.jvm>
     </properties>
 
     <dependencyManagement>
@@ -1018,6 +1018,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <version>3.5.6</version>
                 <configuration>
+                    <argLine>${test.jvm}</argLine>
                     <trimStackTrace>false</trimStackTrace>
                 </configuration>
             </plugin>

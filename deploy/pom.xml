@@ -204,6 +204,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
+                    <argLine>${test.jvm}</argLine>
                     <systemPropertyVariables>
                         <logback.configurationFile>logback-test.xml</logback.configurationFile>
                         <gantry.distribution>${distribution}</gantry.distribution>

@@ -13,6 +13,7 @@
     <name>Gantry simulator</name>
 
     <properties>
+        <!-- The tests compute for minutes, in virtual time. -->
         <test.jit>-XX:+TieredCompilation</test.jit>
         <test.gc>-XX:+UseParallelGC</test.gc>
     </properties>

@@ -13,6 +13,7 @@
     <name>Gantry control plane: node</name>
 
     <properties>
+        <!-- The tests compute for minutes. -->
         <test.jit>-XX:+TieredCompilation</test.jit>
     </properties>
 

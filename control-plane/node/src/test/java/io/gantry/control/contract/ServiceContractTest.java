@@ -32,6 +32,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
 final class ServiceContractTest {
     @TempDir Path auditDirectory;
 
+    /** The services share the audit directory, so they run in turn. */
     @TestFactory
     @Execution(ExecutionMode.SAME_THREAD)
     Stream<DynamicTest> everyServiceKeepsItsContract() {
