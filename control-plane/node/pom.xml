@@ -26,7 +26,7 @@
         <dependency>
             <groupId>org.elasticmq</groupId>
             <artifactId>elasticmq-rest-sqs_2.13</artifactId>
-            <version>1.7.1</version>
+            <version>${elasticmq.version}</version>
             <scope>test</scope>
         </dependency>
     </dependencies>
