@@ -99,7 +99,7 @@ run_default_suite() {
     # Static analysis takes several times as long as compiling, so it uses the CPU time that the tests leave.
     setpriv --pdeathsig TERM nice -n 19 mvn -B -Panalysis test-compile "${maven_options[@]}" >"$log" 2>&1 &
     analysis=$!
-    verify || status=$?
+    verify -Djunit.jupiter.execution.parallel.enabled=true || status=$?
     if wait "$analysis"; then
         echo 'The format check, Error Prone and NullAway passed'
     else

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -49,6 +50,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ecs.EcsClient;
 
 /** The packaged program as its users run it, from nothing to nothing. */
+@Isolated("Its own installation needs both cores.")
 final class LauncherIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Pattern REPLY = Pattern.compile("(?m)^(http://127\\S+)  (Hello from .*)$");

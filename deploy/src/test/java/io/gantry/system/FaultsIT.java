@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.testcontainers.DockerClientFactory;
@@ -37,6 +38,7 @@ import software.amazon.awssdk.services.ecs.model.Task;
  * every fault, and sets {@code -Dgantry.system=full} for twenty kills and ten pauses.
  */
 @Tag("faults")
+@Isolated("Its own installation needs both cores.")
 final class FaultsIT {
     private static final boolean FULL = "full".equals(System.getProperty("gantry.system"));
     private static final int KILLS = FULL ? 20 : 3;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.Action;
 import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer;
@@ -18,6 +19,7 @@ import software.amazon.awssdk.services.elasticloadbalancingv2.model.LoadBalancer
 /** A service behind a load balancer, under steady load, through deployments and failures. */
 @Tag("default")
 @SuppressWarnings("unchecked") // The SDK takes several lambdas as an array.
+@Isolated("It kills the shared installation's processes.")
 final class LoadBalancerIT extends BalancedSite {
     private static final String REGION = "eu-north-1";
     private static final String DRAIN_REGION = "ap-east-1";

@@ -18,12 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import software.amazon.awssdk.services.elasticloadbalancingv2.ElasticLoadBalancingV2Client;
 
 /** Each stack applies, has an empty second plan and is destroyed, with both provider versions. */
 @TestMethodOrder(MethodOrderer.MethodName.class) // Keeps the strict tests together.
+@Execution(ExecutionMode.CONCURRENT)
 final class TerraformIT {
     static List<String> stacks() throws IOException {
         try (Stream<Path> stacks = Files.list(Path.of("src/test/terraform"))) {
