@@ -64,6 +64,7 @@
                     <showWarnings>true</showWarnings>
                     <fork>true</fork>
                     <compilerArgs>
+                        <!-- See test.jvm in the parent. -->
                         <arg>-J-XX:FreqInlineSize=60</arg>
                         <arg>-J-XX:MaxInlineLevel=6</arg>
                         <arg>-J-XX:InlineSmallCode=800</arg>

@@ -234,6 +234,35 @@
 
     <profiles>
         <profile>
+            <!-- The tests of stacks mostly wait for their clients to poll, so they run beside other tests.
+                 In other suites they cannot, because they restart the shared installation there. -->
+            <id>default-suite</id>
+            <activation>
+                <property>
+                    <name>!groups</name>
+                </property>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-failsafe-plugin</artifactId>
+                        <configuration>
+                            <properties>
+                                <configurationParameters>
+                                    junit.jupiter.execution.parallel.enabled=true
+                                    junit.jupiter.execution.parallel.config.executor-service=FORK_JOIN_POOL
+                                    junit.jupiter.execution.parallel.config.strategy=fixed
+                                    junit.jupiter.execution.parallel.config.fixed.parallelism=3
+                                    junit.jupiter.execution.parallel.config.fixed.max-pool-size=3
+                                </configurationParameters>
+                            </properties>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
             <!-- A build that skips the tests altogether makes no test-jar either. -->
             <id>with-tests</id>
             <activation>

@@ -97,9 +97,9 @@ verify() {
 run_default_suite() {
     local log=$GANTRY_HOME/logs/analysis.log analysis status=0
     # Static analysis takes several times as long as compiling, so it uses the CPU time that the tests leave.
-    setpriv --pdeathsig TERM nice -n 19 mvn -B -Panalysis test-compile "${maven_options[@]}" >"$log" 2>&1 &
+    setpriv --pdeathsig TERM nice -n 19 mvn -B -Panalysis -pl analysis -am test-compile "${maven_options[@]}" >"$log" 2>&1 &
     analysis=$!
-    verify -Djunit.jupiter.execution.parallel.enabled=true || status=$?
+    verify || status=$?
     if wait "$analysis"; then
         echo 'The format check, Error Prone and NullAway passed'
     else

@@ -50,6 +50,12 @@ class ManualTest {
         String output = new String(copy.getInputStream().readAllBytes(), UTF_8);
         assertThat(copy.waitFor()).as(output).isZero();
         assertLinksResolve(target);
+        assertThat(target.resolve("docs/README.md"))
+                .content(UTF_8)
+                .contains(
+                        "[CDK](start/cdk.md)",
+                        "examples (in the source tree)",
+                        "Architecture (see `ARCHITECTURE.md` in the source tree)");
     }
 
     private static void assertLinksResolve(Path directory) throws IOException {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * is a script in {@code src/test/clients}, which fails where it meets anything else than at AWS.
  */
 @Tag("default")
+@Isolated("Its own installation needs both cores.")
 final class ClientsIT {
     private static final long LIMIT_SECONDS = 120;
     private static final Path SCRIPTS = beside("gantry.script", "deploy/src/test/clients");

@@ -24,7 +24,8 @@ import software.amazon.awssdk.regions.Region;
 
 /**
  * The quickstart's installation, three nodes and two workers, started once for all end-to-end tests
- * of a run. A test uses names of its own, stops its tasks and restarts what it killed.
+ * of a run. A test uses names of its own, stops its tasks and restarts what it killed. In the
+ * default suite, one that kills or restarts a process needs {@code @Isolated}.
  */
 final class SharedInstallation {
     /** Built by the quickstart from the machine's busybox. */
