@@ -43,13 +43,23 @@ class ElectionTest {
             long term = nodes.node(leader).stats().term();
             delay(nodes, VOTE, Duration.ofMillis(3_500));
             nodes.crash(leader);
-            Await.atMost(Duration.ofMinutes(2))
-                    .everyMillis(2)
-                    .until(
-                            "a node leads",
-                            () -> nodes.running().stream().anyMatch(node -> node.role().leading()));
-            MembershipTest.write(nodes.node(nodes.leader()), "after");
+            writeAfterSlowElection(nodes);
             assertThat(nodes.node(nodes.leader()).stats().term()).isGreaterThan(term + 1);
+        }
+    }
+
+    @Test
+    void anElectionEndsAlthoughItStartsWithPreVotesThatTakeLongerThanACandidateWaits()
+            throws Exception {
+        try (var nodes = Nodes.started(directory, 3, Limits.USUAL)) {
+            settled(nodes);
+            delay(nodes, VOTE, Duration.ofMillis(3_500));
+            nodes.crashAll();
+            // Nodes that have seen no leader cannot skip the pre-vote.
+            nodes.start(1);
+            nodes.start(2);
+            writeAfterSlowElection(nodes);
+            assertThat(DELAYED).contains(threadPrefix(nodes, nodes.follower()));
         }
     }
 
@@ -122,7 +132,7 @@ class ElectionTest {
             delay(nodes, VOTE, timeout.multipliedBy(3));
             try {
                 assertThat(candidate.stand(leader.self())).isTrue();
-                String voter = "raft-rpc-" + nodes.peer(number).port() + '-';
+                String voter = threadPrefix(nodes, number);
                 Await.THREADS.until("its request has arrived", () -> DELAYED.contains(voter));
                 var division = candidate.division();
                 long term = division.getInfo().getCurrentTerm();
@@ -175,16 +185,29 @@ class ElectionTest {
         return leader;
     }
 
+    private static void writeAfterSlowElection(Nodes nodes) throws Exception {
+        Await.atMost(Duration.ofMinutes(2))
+                .everyMillis(2)
+                .until(
+                        "a node leads",
+                        () -> nodes.running().stream().anyMatch(node -> node.role().leading()));
+        MembershipTest.write(nodes.node(nodes.leader()), "after");
+    }
+
     /** Keeps a node from reading its log, and so from sending heartbeats. */
     private static AutoCloseableLock stall(RaftNode node) {
         return ((RaftLogBase) node.group().division().getRaftLog()).writeLock();
+    }
+
+    private static String threadPrefix(Nodes nodes, int number) {
+        return "raft-rpc-" + nodes.peer(number).port() + '-';
     }
 
     /** Delays the requests that the nodes serve. */
     private static void delay(Nodes nodes, String point, Duration time) {
         Map<String, Duration> delays =
                 DELAYS.computeIfAbsent(point, _ -> new ConcurrentHashMap<>());
-        nodes.numbers().forEach(n -> delays.put("raft-rpc-" + nodes.peer(n).port() + '-', time));
+        nodes.numbers().forEach(n -> delays.put(threadPrefix(nodes, n), time));
         CodeInjectionForTesting.put(
                 point,
                 (_, _, _) -> {
