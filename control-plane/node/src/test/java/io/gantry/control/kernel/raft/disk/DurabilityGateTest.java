@@ -191,7 +191,10 @@ class DurabilityGateTest {
     void aDiskThatTakesItsTimeIsNotTakenForOneThatFails() throws Exception {
         Path written = directory.resolve("current").resolve("raft-meta.tmp");
         DurabilityGate gate = gate();
-        gate.look(5);
+        for (int i = 0; i < 10; i++) {
+            gate.look(5);
+        }
+        assertThat(failures).as("while the writer is stalled").isEmpty();
         Files.createFile(written);
         gate.look(5);
         assertThat(failures).isEmpty();

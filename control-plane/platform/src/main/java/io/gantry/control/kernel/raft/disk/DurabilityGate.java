@@ -6,6 +6,8 @@ import io.gantry.common.disk.DiskTrouble;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -49,13 +51,16 @@ import org.slf4j.LoggerFactory;
 public final class DurabilityGate {
     private static final Logger log = LoggerFactory.getLogger(DurabilityGate.class);
 
+    /** Between raising the term and writing it, Ratis logs and starts a thread; both can stall. */
+    private static final int MAX_UNWRITTEN_CHECKS = 10;
+
     private final RaftGroupId group;
     private final Path directory;
     private final Consumer<Throwable> failed;
     private final AppendLock lock = new AppendLock();
     private volatile @Nullable String waitingFor;
     private volatile boolean stopped;
-    private long seenTerm = -1;
+    private final Queue<Long> seenTerms = new ArrayDeque<>();
     private volatile VoteFile kept = new VoteFile(-1, "");
 
     /**
@@ -209,18 +214,18 @@ public final class DurabilityGate {
     }
 
     /**
-     * To be called now and then: a candidate that cannot write its vote down stands still, and
+     * To be called once a second: a candidate that cannot write its vote down stands still, and
      * Ratis does not tell. One whose disk only takes its time is left alone.
      *
      * @param term in which this node takes part
      */
     public void look(long term) {
+        seenTerms.add(term);
+        long due = seenTerms.size() > MAX_UNWRITTEN_CHECKS ? seenTerms.remove() : -1;
         try {
-            onDisk(() -> checkWritten(seenTerm));
-            // Compared the next time: it may be being written now.
-            seenTerm = term;
+            onDisk(() -> checkWritten(due));
         } catch (IOException told) {
-            seenTerm = -1;
+            seenTerms.clear();
         }
     }
 
