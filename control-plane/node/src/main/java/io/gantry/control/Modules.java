@@ -220,10 +220,9 @@ public final class Modules implements Schema.Source {
                         new ResourceGroupsModule(node),
                         new SecretsManagerModule(node, authorizer(node)),
                         new LogsModule(node));
-        var services =
-                Stream.concat(own.stream(), onEngines(node, ecs.taskCommands(), choices)).toList();
-        return Stream.concat(services.stream(), Stream.of(new TaggingModule(node, services)))
-                .toList();
+        var services = Stream.concat(own.stream(), onEngines(node, ecs.taskCommands(), choices));
+        // Tagging is last: it covers only the modules before it.
+        return Stream.concat(services, Stream.of(new TaggingModule(node))).toList();
     }
 
     /** The services whose work an engine or a runtime does. */

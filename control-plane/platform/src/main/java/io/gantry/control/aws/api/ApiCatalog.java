@@ -23,7 +23,7 @@ public final class ApiCatalog {
 
     /** Merges the declarations that have the same signing name. */
     public ApiCatalog(List<? extends ServiceModule> modules) {
-        modules.forEach(module -> module.services().forEach(this::add));
+        modules.forEach(module -> module.services(this).forEach(this::add));
     }
 
     private void add(ServiceApi service) {
@@ -66,7 +66,7 @@ public final class ApiCatalog {
     }
 
     public List<TagCalls<?>> tagCalls() {
-        return tagCalls;
+        return List.copyOf(tagCalls);
     }
 
     public Redaction redaction() {

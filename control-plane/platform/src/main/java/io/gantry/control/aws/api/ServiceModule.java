@@ -15,6 +15,11 @@ public interface ServiceModule {
         return List.of();
     }
 
+    /** The operations of a module that builds on the declarations of the modules before it. */
+    default List<ServiceApi> services(ApiCatalog earlier) {
+        return services();
+    }
+
     /** The controllers of the home account and region. */
     default List<Controller> controllers() {
         return List.of();
