@@ -8,6 +8,7 @@ import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +19,7 @@ import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.util.AutoCloseableLock;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -35,6 +37,14 @@ class ElectionTest {
     private static final String APPEND = "RaftServerImpl.appendEntries.logComplete";
 
     @TempDir Path directory;
+
+    private final Set<String> ownPrefixes = new HashSet<>();
+
+    @AfterEach
+    void removeDelays() {
+        DELAYS.values().forEach(delays -> delays.keySet().removeAll(ownPrefixes));
+        DELAYED.removeAll(ownPrefixes);
+    }
 
     @Test
     void anElectionEndsAlthoughVotesTakeLongerThanACandidateWaitsAtFirst() throws Exception {
@@ -60,6 +70,23 @@ class ElectionTest {
             nodes.start(2);
             writeAfterSlowElection(nodes);
             assertThat(DELAYED).contains(threadPrefix(nodes, nodes.follower()));
+        }
+    }
+
+    @Test
+    void anElectionEndsAlthoughTheOnlyVoterIsSlowAndCannotWinItself() throws Exception {
+        try (var nodes = Nodes.started(directory, 3, Limits.USUAL)) {
+            int candidate = settled(nodes);
+            int voter = nodes.follower();
+            nodes.crash(voter);
+            MembershipTest.write(nodes.node(candidate), "missed");
+            nodes.crashAll();
+            nodes.start(voter);
+            delay(nodes, VOTE, Duration.ofMillis(3_500));
+            nodes.start(candidate);
+            writeAfterSlowElection(nodes);
+            assertThat(nodes.leader()).isEqualTo(candidate);
+            assertThat(DELAYED).contains(threadPrefix(nodes, voter));
         }
     }
 
@@ -203,11 +230,14 @@ class ElectionTest {
         return "raft-rpc-" + nodes.peer(number).port() + '-';
     }
 
-    /** Delays the requests that the nodes serve. */
-    private static void delay(Nodes nodes, String point, Duration time) {
+    /** Delays the requests that the running nodes serve. */
+    private void delay(Nodes nodes, String point, Duration time) {
         Map<String, Duration> delays =
                 DELAYS.computeIfAbsent(point, _ -> new ConcurrentHashMap<>());
-        nodes.numbers().forEach(n -> delays.put(threadPrefix(nodes, n), time));
+        for (int number : nodes.numbers()) {
+            ownPrefixes.add(threadPrefix(nodes, number));
+            delays.put(threadPrefix(nodes, number), time);
+        }
         CodeInjectionForTesting.put(
                 point,
                 (_, _, _) -> {

@@ -15,26 +15,6 @@ class BackoffTest {
     }
 
     @Test
-    void doublesForEachLateReplyUntilThereIsALeaderOrANewTerm() {
-        backoff.observe(1, true);
-        backoff.observeLateReply();
-        backoff.observeLateReply();
-        assertThat(backoff.observe(1, false)).isEqualTo(4);
-        assertThat(backoff.observe(1, true)).isEqualTo(1);
-        backoff.observeLateReply();
-        assertThat(backoff.observe(1, false)).isEqualTo(2);
-        assertThat(backoff.observe(2, false)).isEqualTo(1);
-    }
-
-    @Test
-    void aTermWithoutALeaderDoublesTheFactorOfItsLateReplies() {
-        backoff.observe(1, true);
-        backoff.observe(2, false);
-        backoff.observeLateReply();
-        assertThat(backoff.observe(3, false)).isEqualTo(4);
-    }
-
-    @Test
     void lastsThroughTheTermOfTheLeaderThatItLedTo() {
         LongStream.rangeClosed(1, 4).forEach(term -> backoff.observe(term, false));
         assertThat(backoff.observe(4, true)).isEqualTo(4);

@@ -76,20 +76,6 @@ public final class ElectionTimeouts implements DivisionProperties {
         return current().multipliedBy(3);
     }
 
-    /**
-     * Backs off if this node was too slow for a candidate. The voter measures that, because a
-     * candidate cannot tell a slow node from an outage.
-     */
-    public void preVoteServed(Duration latency) {
-        if (latency.toMillis() > minVoteMillis(factor())) {
-            backoff.observeLateReply();
-        }
-    }
-
-    private long minVoteMillis(int factor) {
-        return 2 * timeoutMillis * factor;
-    }
-
     /** Tells the back-off that this term has a leader, which may end before Ratis asks again. */
     void leaderSeen(long term) {
         var _ = backoff.observe(term, true);
@@ -115,7 +101,7 @@ public final class ElectionTimeouts implements DivisionProperties {
             return new Range(2 * heartbeatMillis, 10 * timeoutMillis * factor);
         }
         if (node().isCandidate()) {
-            return new Range(minVoteMillis(factor), voteTimeout().toMillis());
+            return new Range(2 * timeoutMillis * factor, voteTimeout().toMillis());
         }
         if (node().getLeaderId() != null) {
             // A fallback too: followers that agree on a successor do so after one timeout.

@@ -170,7 +170,8 @@ public final class GatedNetty implements RpcType {
 
     /**
      * Ratis finds out that a node has been restarted when it next asks it something, and then lets
-     * that be in vain: a vote would be missing until the next election.
+     * that be in vain: a vote would be missing until the next election. The timeout of an abandoned
+     * pre-vote closes the connection too, while the request that repeats it waits.
      */
     private static <T> T reconnecting(Callable<T> request) throws Exception {
         try {

@@ -46,6 +46,7 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
     private final EventLoopGroup acceptor;
     private final EventLoopGroup loops;
     private final ExecutorService handlers;
+    private final PendingPreVotes preVotes;
     private final Supplier<Duration> voteTimeout;
     private volatile @Nullable Channel listener;
 
@@ -71,6 +72,7 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
                                 .daemon()
                                 .name("raft-rpc-" + address.getPort() + '-', 0)
                                 .factory());
+        this.preVotes = new PendingPreVotes(server::requestVote, handlers);
     }
 
     @Override
@@ -174,7 +176,7 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
         protected void initChannel(Channel channel) {
             tls.initServer(channel);
             RpcChannels.addCodec(channel, RaftNettyServerRequestProto.getDefaultInstance());
-            channel.pipeline().addLast(new RpcHandler(server, tls, handlers));
+            channel.pipeline().addLast(new RpcHandler(server, tls, handlers, preVotes));
         }
     }
 }

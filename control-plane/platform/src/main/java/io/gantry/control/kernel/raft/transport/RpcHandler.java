@@ -13,14 +13,15 @@ import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.SimpleChannelInboundHandler;
+import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the requests of one accepted connection, one after the other. Ratis' administrative
- * requests are not served: nodes make them only locally.
+ * Answers the requests of one accepted connection, in their order. Ratis' administrative requests
+ * are not served: nodes make them only locally.
  *
  * <p>Connections share event loops, so a request that waits for the disk or for a commit runs on
  * another thread. Otherwise a slow disk would delay status requests and reads too.
@@ -29,9 +30,14 @@ import org.slf4j.LoggerFactory;
 final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerRequestProto> {
     private static final Logger log = LoggerFactory.getLogger(RpcHandler.class);
 
+    private interface Answer {
+        void addTo(RaftNettyServerReplyProto.Builder reply) throws IOException;
+    }
+
     private final RaftServer server;
     private final ChannelTls tls;
     private final Executor blocking;
+    private final PendingPreVotes preVotes;
 
     /**
      * The request that was queued last, behind which all later ones queue. Used on the event loop
@@ -39,10 +45,11 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
      */
     private @Nullable CompletableFuture<?> last;
 
-    RpcHandler(RaftServer server, ChannelTls tls, Executor blocking) {
+    RpcHandler(RaftServer server, ChannelTls tls, Executor blocking, PendingPreVotes preVotes) {
         this.server = server;
         this.tls = tls;
         this.blocking = blocking;
+        this.preVotes = preVotes;
     }
 
     @Override
@@ -54,25 +61,33 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
         }
         RaftRpcRequestProto header = header(request);
         if (last == null && request.getRaftClientRequest().hasStaleRead()) {
-            serve(context, header, request);
-        } else {
-            CompletableFuture<?> before =
-                    last == null ? CompletableFuture.completedFuture(null) : last;
-            last = before.whenCompleteAsync((_, _) -> serve(context, header, request), blocking);
+            serve(context, header, reply -> dispatch(request, reply));
+            return;
         }
+        CompletableFuture<?> before = last == null ? CompletableFuture.completedFuture(null) : last;
+        Answer answer;
+        if (request.getRequestVoteRequest().getPreVote()) {
+            // Only the reply queues, so that a repeated request finds the first one in progress.
+            var vote = preVotes.submit(request.getRequestVoteRequest());
+            before = CompletableFuture.allOf(before, vote);
+            answer =
+                    reply ->
+                            reply.setRequestVoteReply(
+                                    IOUtils.getFromFuture(vote, () -> "pre-vote"));
+        } else {
+            answer = reply -> dispatch(request, reply);
+        }
+        last = before.whenCompleteAsync((_, _) -> serve(context, header, answer), blocking);
     }
 
-    private void serve(
-            ChannelHandlerContext context,
-            RaftRpcRequestProto header,
-            RaftNettyServerRequestProto request) {
+    private void serve(ChannelHandlerContext context, RaftRpcRequestProto header, Answer answer) {
         if (!context.channel().isActive()) {
             // The sender has given up; a vote for it would only cost two more fsyncs.
             return;
         }
         var reply = RaftNettyServerReplyProto.newBuilder();
         try {
-            answer(request, reply);
+            answer.addTo(reply);
         } catch (IOException failed) {
             reply.setExceptionReply(failure(header, failed));
         } catch (RuntimeException failed) {
@@ -104,7 +119,7 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
         };
     }
 
-    private void answer(
+    private void dispatch(
             RaftNettyServerRequestProto request, RaftNettyServerReplyProto.Builder reply)
             throws IOException {
         switch (request.getRaftNettyServerRequestCase()) {

@@ -33,9 +33,7 @@ record VoteRequests(
             return contact.serveCandidate(
                     term, () -> gate.vote(server, request), VoteRequests::isGranted);
         }
-        long start = System.nanoTime();
         RequestVoteReplyProto reply = gate.vote(server, request);
-        timeouts.preVoteServed(Duration.ofNanos(System.nanoTime() - start));
         String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
         DivisionInfo node = division(request).getInfo();
         if (!isGranted(reply)
