@@ -11,8 +11,8 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.util.function.CheckedFunction;
 
 /**
- * Answers a repeated pre-vote request with the result of the one in progress. Pre-votes have no
- * back-off, so a node that is slower than a candidate's wait would otherwise always reply too late.
+ * Answers a repeated pre-vote request with the result of the one in progress. Failed pre-votes do
+ * not lengthen a candidate's wait, so a slower node would otherwise always reply too late.
  */
 final class PendingPreVotes {
     private final CheckedFunction<RequestVoteRequestProto, RequestVoteReplyProto, IOException> vote;
