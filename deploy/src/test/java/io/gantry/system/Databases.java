@@ -37,8 +37,9 @@ final class Databases {
         rds = shared.client(RdsClient.builder(), 1, region);
         ecs = shared.client(EcsClient.builder(), 1, region);
         for (String engine : engines) {
-            if (BUILT.add(engine)) {
+            if (!BUILT.contains(engine)) {
                 gantry("images", "engines", engine);
+                BUILT.add(engine);
             }
         }
     }
