@@ -17,6 +17,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** What operators ask about the members, and how they change them. */
 public final class MemberCalls {
+    /**
+     * The first request to a node that has just started can time out on a busy host. All attempts
+     * together must end within the 15 s that the CLI waits.
+     */
+    private static final int MAX_STATUS_ATTEMPTS = 5;
+
     private final Membership membership;
     private final PeerClient client;
 
@@ -126,7 +132,10 @@ public final class MemberCalls {
             return;
         }
         String where = newcomer.address();
-        JsonNode status = client.status(where);
+        JsonNode status = null;
+        for (int attempt = 0; status == null && attempt < MAX_STATUS_ATTEMPTS; attempt++) {
+            status = client.status(where);
+        }
         if (status == null) {
             throw OperatorRefused.conflict(
                     "No node answers at %s. Start it there first, with the settings node-id: %s, address: %s and join: (addresses of nodes that are members).%s"

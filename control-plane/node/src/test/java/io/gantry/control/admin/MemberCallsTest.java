@@ -1,0 +1,70 @@
+package io.gantry.control.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.gantry.common.net.TestPorts;
+import io.gantry.control.kernel.raft.Nodes;
+import io.gantry.control.kernel.raft.RaftConfig.Limits;
+import io.gantry.control.kernel.tls.NodeTls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+class MemberCallsTest {
+    @TempDir Path directory;
+
+    @Test
+    void addsANodeWhoseFirstStatusRequestTimesOut() throws IOException {
+        assertThat(addNodeThatIgnores(1).path("begun").asBoolean()).isTrue();
+    }
+
+    @Test
+    void rejectsANodeThatNeverAnswers() {
+        assertThatThrownBy(() -> addNodeThatIgnores(Integer.MAX_VALUE))
+                .hasMessageContaining("No node answers at 127.0.0.1:");
+    }
+
+    private JsonNode addNodeThatIgnores(int requests) throws IOException {
+        var server =
+                HttpServer.create(
+                        new InetSocketAddress(
+                                InetAddress.ofLiteral("127.0.0.1"), TestPorts.reserve(3)),
+                        0);
+        try (var nodes = Nodes.started(directory, 1, Limits.USUAL);
+                var client = new PeerClient(NodeTls.off(), "")) {
+            var membership = nodes.node(nodes.leader()).membership();
+            byte[] status =
+                    "{\"node\": \"new\", \"role\": \"JOINING\", \"group\": \"%s\"}"
+                            .formatted(membership.groupId())
+                            .getBytes(UTF_8);
+            var received = new AtomicInteger();
+            server.createContext(
+                    "/status",
+                    exchange -> {
+                        if (received.incrementAndGet() > requests) {
+                            exchange.sendResponseHeaders(200, status.length);
+                            exchange.getResponseBody().write(status);
+                            exchange.close();
+                        }
+                    });
+            server.start();
+            var request =
+                    JsonMapper.shared()
+                            .createObjectNode()
+                            .put("id", "new")
+                            .put("address", "127.0.0.1:" + server.getAddress().getPort());
+            return new MemberCalls(membership, client).byName().get("members-add").answer(request);
+        } finally {
+            server.stop(0);
+        }
+    }
+}
