@@ -11,12 +11,16 @@ import io.gantry.control.operator.OperatorRefused;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** What operators ask about the members, and how they change them. */
 public final class MemberCalls {
+    private static final Logger log = LoggerFactory.getLogger(MemberCalls.class);
+
     /**
      * The first request to a node that has just started can time out on a busy host. All attempts
      * together must end within the 15 s that the CLI waits.
@@ -134,7 +138,7 @@ public final class MemberCalls {
         String where = newcomer.address();
         JsonNode status = null;
         for (int attempt = 0; status == null && attempt < MAX_STATUS_ATTEMPTS; attempt++) {
-            status = client.status(where);
+            status = client.status(where, failure -> logStatusFailure(where, failure));
         }
         if (status == null) {
             throw OperatorRefused.conflict(
@@ -168,6 +172,13 @@ public final class MemberCalls {
                     "The node at %s waits to be added to another control plane; start it again if this one was recovered."
                             .formatted(where));
         }
+    }
+
+    private static void logStatusFailure(String address, Exception failure) {
+        log.atWarn()
+                .addKeyValue("address", address)
+                .addKeyValue("error", failure.getMessage())
+                .log("status request to the new node failed");
     }
 
     private static Peer newcomer(JsonNode request) {

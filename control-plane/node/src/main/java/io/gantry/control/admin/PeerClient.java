@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -149,6 +150,11 @@ public final class PeerClient implements AutoCloseable {
 
     /** The status page, which needs no signature; null if no node answers there. */
     public @Nullable JsonNode status(String address) {
+        return status(address, _ -> {});
+    }
+
+    /** Also reports why the result is null. */
+    @Nullable JsonNode status(String address, Consumer<Exception> onFailure) {
         try {
             var request = HttpRequest.newBuilder(uri(address, "/status"));
             if (!statusToken.isEmpty()) {
@@ -160,6 +166,7 @@ public final class PeerClient implements AutoCloseable {
                                     send(request.build(), BodyHandlers.ofByteArray()),
                                     STATUS_TIMEOUT));
         } catch (IOException | JacksonException | IllegalArgumentException noNode) {
+            onFailure.accept(noNode);
             return null;
         }
     }
