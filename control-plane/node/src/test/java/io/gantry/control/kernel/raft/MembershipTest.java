@@ -11,6 +11,7 @@ import io.gantry.control.kernel.raft.Membership.Node;
 import io.gantry.control.kernel.raft.Membership.Progress;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.services.ecs.core.state.ClusterState;
+import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -182,6 +183,44 @@ class MembershipTest {
             assertThatThrownBy(() -> nodes.node(other).membership().remove("n" + follower))
                     .isInstanceOf(LogUnavailable.class)
                     .hasMessageContaining("n" + nodes.leader() + " leads");
+        }
+    }
+
+    @Test
+    void aSlowMemberCountsForTheMajorityThatRemains() throws Exception {
+        var vertx = Vertx.vertx();
+        try (var nodes = Nodes.founded(directory, 3, 3, Limits.USUAL)) {
+            int slow = nodes.follower();
+            int port = nodes.peer(slow).port();
+            nodes.crash(slow);
+            nodes.listenOn("127.0.0.2");
+            nodes.start(slow);
+            var client = vertx.createNetClient();
+            vertx.createNetServer()
+                    .connectHandler(
+                            front -> {
+                                front.pause();
+                                vertx.timer(1_100)
+                                        .compose(_ -> client.connect(port, "127.0.0.2"))
+                                        .onSuccess(
+                                                back -> {
+                                                    front.pipeTo(back);
+                                                    back.pipeTo(front);
+                                                });
+                            })
+                    .listen(port, "127.0.0.1")
+                    .await();
+
+            write(nodes.node(nodes.leader()), "after");
+            Await.THREADS.until(
+                    "slow member caught up",
+                    () -> ClusterState.of(nodes.node(slow).state()).clusters().size() == 1);
+
+            int other = 6 - slow - nodes.leader();
+            assertThat(leader(nodes).remove("n" + other)).isNull();
+            assertThat(ended(nodes).progress()).isEqualTo(Progress.DONE);
+        } finally {
+            vertx.close().await();
         }
     }
 

@@ -30,6 +30,7 @@ public final class Nodes implements AutoCloseable {
     private final Map<Integer, Release> releases = new ConcurrentSkipListMap<>();
     private final Map<Integer, RaftNode> running = new ConcurrentSkipListMap<>();
     private final Map<Integer, NodeTls> identities = new ConcurrentSkipListMap<>();
+    private String listen = "127.0.0.1";
     private LogTiming timing = LogTiming.DEFAULT;
 
     Nodes(Path directory, int count, Limits limits) {
@@ -75,7 +76,7 @@ public final class Nodes implements AutoCloseable {
         return new RaftConfig(
                 "n" + number,
                 known,
-                "127.0.0.1",
+                listen,
                 directory(number),
                 timing,
                 limits,
@@ -107,6 +108,11 @@ public final class Nodes implements AutoCloseable {
     /** That of nodes which are started from now on. */
     void timing(LogTiming timing) {
         this.timing = timing;
+    }
+
+    /** The address to which nodes bind from now on. */
+    void listenOn(String address) {
+        listen = address;
     }
 
     Path directory(int number) {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Who is in the group, and how that is changed while it works. Changes are made where the leader
  * is, one at a time, by joint consensus. A newcomer is sent the state and the log first and counts
  * only when it has nearly caught up; until then nothing of it is in the log, so that a change which
- * is interrupted leaves nothing behind. Calls block, for a second or so.
+ * is interrupted leaves nothing behind. Calls block, for a few seconds.
  */
 public final class Membership {
     private static final Logger log = LoggerFactory.getLogger(Membership.class);

@@ -32,10 +32,17 @@ final class PeerLink implements AutoCloseable {
 
     private final PeerConnections connections;
     private final Group group;
+    private final ChannelTls tls;
 
     PeerLink(Group group, ChannelTls tls) {
         this.group = group;
+        this.tls = tls;
         this.connections = new PeerConnections("raft-link-" + group.self(), tls);
+    }
+
+    /** A link to the same nodes that shares no connection with this one. */
+    PeerLink newLink() {
+        return new PeerLink(group, tls);
     }
 
     PeerConnections connections() {

@@ -1,7 +1,10 @@
 package io.gantry.control.kernel.raft;
 
 import io.gantry.control.kernel.log.LogUnavailable;
+import io.gantry.control.kernel.raft.transport.RpcChannels;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +21,7 @@ import tools.jackson.core.JacksonException;
 
 /** Asks all members how they stand. Needs neither a leader nor a quorum. */
 final class PeerStatusPoll {
-    private static final long BOUND_MILLIS = 1_000;
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(1);
 
     /** Gives the other nodes a moment to answer once a majority has. */
     private static final Executor AFTER_STRAGGLERS =
@@ -27,8 +30,14 @@ final class PeerStatusPoll {
     private final Group group;
     private final PeerLink link;
     private final Supplier<PeerStatus> own;
+    private final Duration timeout;
 
     PeerStatusPoll(Group group, PeerLink link, Supplier<PeerStatus> own) {
+        this(group, link, own, DEFAULT_TIMEOUT);
+    }
+
+    private PeerStatusPoll(Group group, PeerLink link, Supplier<PeerStatus> own, Duration timeout) {
+        this.timeout = timeout;
         this.group = group;
         this.link = link;
         this.own = own;
@@ -70,19 +79,40 @@ final class PeerStatusPoll {
     }
 
     /**
-     * Those who are up. Blocks for a second at most.
+     * Those who are up, including slow ones. Blocks for four seconds at most.
      *
      * @throws LogUnavailable unless they are a majority: a leader that has lost the others does not
      *     know for a while that it leads no more
      */
     Set<RaftPeerId> majority() {
         Members members = group.members();
-        Set<RaftPeerId> up = answers().join().keySet();
+        var up = new HashSet<>(answers().join().keySet());
+        List<RaftPeer> missing =
+                members.others(group.self()).stream()
+                        .filter(peer -> !up.contains(peer.getId()))
+                        .toList();
+        if (!missing.isEmpty()) {
+            up.addAll(retry(missing));
+        }
         if (!members.isMajority(up)) {
             throw LogUnavailable.noQuorum(
                     "%d of %d nodes answered".formatted(up.size(), members.current().size()));
         }
         return up;
+    }
+
+    /** Waits longer, on its own link: the timeout of a concurrent poll resets the shared one. */
+    private Set<RaftPeerId> retry(List<RaftPeer> missing) {
+        PeerLink separate = link.newLink();
+        try {
+            return new PeerStatusPoll(group, separate, own, RpcChannels.RPC_TIMEOUT)
+                    .poll(missing, _ -> false)
+                    .join()
+                    .keySet();
+        } finally {
+            // Closing waits for a name lookup that is in progress.
+            Thread.ofVirtual().start(separate::close);
+        }
     }
 
     /** A node that was removed finds its log closed; it can still ask the others. */
@@ -98,7 +128,7 @@ final class PeerStatusPoll {
 
     private CompletableFuture<?> ask(RaftPeerId id, Map<RaftPeerId, PeerStatus> answers) {
         return link.send(group.ask(id, PeerStatus.QUESTION))
-                .orTimeout(BOUND_MILLIS, TimeUnit.MILLISECONDS)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .handle(
                         (reply, failure) -> {
                             if (failure != null) {
