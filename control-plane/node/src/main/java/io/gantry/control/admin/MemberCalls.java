@@ -8,24 +8,22 @@ import io.gantry.control.kernel.raft.MembershipRefused;
 import io.gantry.control.kernel.raft.RaftConfig;
 import io.gantry.control.operator.OperatorCall;
 import io.gantry.control.operator.OperatorRefused;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** What operators ask about the members, and how they change them. */
 public final class MemberCalls {
-    private static final Logger log = LoggerFactory.getLogger(MemberCalls.class);
-
     /**
-     * The first request to a node that has just started can time out on a busy host. All attempts
-     * together must end within the 15 s that the CLI waits.
+     * A node that has just started is slow on a busy host. The rest of the 15 s that the CLI waits
+     * is for the quorum check and a leadership transfer.
      */
-    private static final int MAX_STATUS_ATTEMPTS = 5;
+    private static final Duration NEW_NODE_TIMEOUT = Duration.ofSeconds(6);
 
     private final Membership membership;
     private final PeerClient client;
@@ -136,15 +134,15 @@ public final class MemberCalls {
             return;
         }
         String where = newcomer.address();
-        JsonNode status = null;
-        for (int attempt = 0; status == null && attempt < MAX_STATUS_ATTEMPTS; attempt++) {
-            status = client.status(where, failure -> logStatusFailure(where, failure));
-        }
-        if (status == null) {
+        JsonNode status;
+        try (var probe = client.withTimeout(NEW_NODE_TIMEOUT)) {
+            status = probe.fetchStatus(where);
+        } catch (IOException failed) {
             throw OperatorRefused.conflict(
-                    "No node answers at %s. Start it there first, with the settings node-id: %s, address: %s and join: (addresses of nodes that are members).%s"
+                    "Cannot get the status of %s: %s. A node must run there, with the settings node-id: %s, address: %s and join: (addresses of nodes that are members).%s"
                             .formatted(
                                     where,
+                                    failed.getMessage(),
                                     newcomer.id(),
                                     where,
                                     client.scheme().equals("https")
@@ -172,13 +170,6 @@ public final class MemberCalls {
                     "The node at %s waits to be added to another control plane; start it again if this one was recovered."
                             .formatted(where));
         }
-    }
-
-    private static void logStatusFailure(String address, Exception failure) {
-        log.atWarn()
-                .addKeyValue("address", address)
-                .addKeyValue("error", failure.getMessage())
-                .log("status request to the new node failed");
     }
 
     private static Peer newcomer(JsonNode request) {

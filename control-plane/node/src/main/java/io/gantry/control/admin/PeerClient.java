@@ -4,6 +4,7 @@ import io.gantry.common.http.LateHttpClient;
 import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -13,15 +14,17 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpResponse.BodySubscribers;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -30,10 +33,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Opens the HTTP connections to other nodes, members or not. Addresses are {@code host:port}. */
 public final class PeerClient implements AutoCloseable {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
 
-    private final LateHttpClient plain = new LateHttpClient(CONNECT_TIMEOUT);
+    private final Duration timeout;
+    private final LateHttpClient plain;
     private final NodeTls tls;
     private final String statusToken;
     private @Nullable HttpClient secure;
@@ -44,8 +47,19 @@ public final class PeerClient implements AutoCloseable {
      * @param statusToken what the status pages of other nodes require; empty for nothing
      */
     public PeerClient(NodeTls tls, String statusToken) {
+        this(tls, statusToken, DEFAULT_TIMEOUT);
+    }
+
+    private PeerClient(NodeTls tls, String statusToken, Duration timeout) {
         this.tls = tls;
         this.statusToken = statusToken;
+        this.timeout = timeout;
+        this.plain = new LateHttpClient(timeout);
+    }
+
+    /** A new client with another timeout for connecting (including TLS) and for status requests. */
+    PeerClient withTimeout(Duration timeout) {
+        return new PeerClient(tls, statusToken, timeout);
     }
 
     /** A node answered with a status other than 200. */
@@ -104,7 +118,7 @@ public final class PeerClient implements AutoCloseable {
             client =
                     HttpClient.newBuilder()
                             .version(HttpClient.Version.HTTP_1_1)
-                            .connectTimeout(CONNECT_TIMEOUT)
+                            .connectTimeout(timeout)
                             .sslContext(context)
                             .sslParameters(parameters)
                             .build();
@@ -150,25 +164,48 @@ public final class PeerClient implements AutoCloseable {
 
     /** The status page, which needs no signature; null if no node answers there. */
     public @Nullable JsonNode status(String address) {
-        return status(address, _ -> {});
+        try {
+            return fetchStatus(address);
+        } catch (IOException noNode) {
+            return null;
+        }
     }
 
-    /** Also reports why the result is null. */
-    @Nullable JsonNode status(String address, Consumer<Exception> onFailure) {
+    /** Fails with a message for the operator, which never quotes the request or the response. */
+    JsonNode fetchStatus(String address) throws IOException {
         try {
             var request = HttpRequest.newBuilder(uri(address, "/status"));
             if (!statusToken.isEmpty()) {
                 request.header("Authorization", "Bearer " + statusToken);
             }
             return JsonMapper.shared()
-                    .readTree(
-                            await(
-                                    send(request.build(), BodyHandlers.ofByteArray()),
-                                    STATUS_TIMEOUT));
-        } catch (IOException | JacksonException | IllegalArgumentException noNode) {
-            onFailure.accept(noNode);
-            return null;
+                    .readTree(await(send(request.build(), BodyHandlers.ofByteArray()), timeout));
+        } catch (IOException failed) {
+            throw new IOException(describe(failed.getCause()), failed);
+        } catch (JacksonException | IllegalArgumentException invalid) {
+            throw new IOException(describe(invalid), invalid);
         }
+    }
+
+    private String describe(@Nullable Throwable cause) {
+        return switch (cause) {
+            case StatusException rejected when rejected.status() == 401 ->
+                    "HTTP 401; all nodes need the same status-token";
+            case StatusException rejected -> "HTTP " + rejected.status();
+            case TimeoutException _, HttpTimeoutException _ ->
+                    "timed out after " + timeout.toSeconds() + " s";
+            case ConnectException failed when isUnresolved(failed) -> "unknown host";
+            case ConnectException _ -> "connection refused or host unreachable";
+            case SSLException failed -> "TLS failed: " + failed.getMessage();
+            case IllegalArgumentException _ -> "invalid address or status-token";
+            case null, default -> "no valid " + scheme() + " response";
+        };
+    }
+
+    private static boolean isUnresolved(@Nullable Throwable failure) {
+        return failure != null
+                && (failure instanceof UnresolvedAddressException
+                        || isUnresolved(failure.getCause()));
     }
 
     @Override

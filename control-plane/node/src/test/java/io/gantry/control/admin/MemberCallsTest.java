@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -23,17 +22,18 @@ class MemberCallsTest {
     @TempDir Path directory;
 
     @Test
-    void addsANodeWhoseFirstStatusRequestTimesOut() throws IOException {
-        assertThat(addNodeThatIgnores(1).path("begun").asBoolean()).isTrue();
+    void addsANodeThatAlwaysAnswersSlowly() throws IOException {
+        assertThat(addNode(200, 2_500).path("begun").asBoolean()).isTrue();
     }
 
     @Test
-    void rejectsANodeThatNeverAnswers() {
-        assertThatThrownBy(() -> addNodeThatIgnores(Integer.MAX_VALUE))
-                .hasMessageContaining("No node answers at 127.0.0.1:");
+    void rejectionNamesTheCause() {
+        assertThatThrownBy(() -> addNode(401, 0))
+                .hasMessageContainingAll(
+                        "Cannot get the status of 127.0.0.1:", "HTTP 401", "status-token");
     }
 
-    private JsonNode addNodeThatIgnores(int requests) throws IOException {
+    private JsonNode addNode(int httpStatus, long delayMillis) throws IOException {
         var server =
                 HttpServer.create(
                         new InetSocketAddress(
@@ -46,14 +46,15 @@ class MemberCallsTest {
                     "{\"node\": \"new\", \"role\": \"JOINING\", \"group\": \"%s\"}"
                             .formatted(membership.groupId())
                             .getBytes(UTF_8);
-            var received = new AtomicInteger();
             server.createContext(
                     "/status",
                     exchange -> {
-                        if (received.incrementAndGet() > requests) {
-                            exchange.sendResponseHeaders(200, status.length);
+                        try (exchange) {
+                            Thread.sleep(delayMillis);
+                            exchange.sendResponseHeaders(httpStatus, status.length);
                             exchange.getResponseBody().write(status);
-                            exchange.close();
+                        } catch (InterruptedException stopped) {
+                            Thread.currentThread().interrupt();
                         }
                     });
             server.start();

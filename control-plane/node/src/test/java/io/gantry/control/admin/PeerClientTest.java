@@ -3,6 +3,7 @@ package io.gantry.control.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.common.net.TestPorts;
 import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,6 +49,22 @@ class PeerClientTest {
         try (InputStream body = PeerClient.await(response, TIMEOUT)) {
             write("late");
             assertThat(body).hasContent("late");
+        }
+    }
+
+    @Test
+    void aFailedStatusRequestNamesItsCauseAndNeverTheToken() {
+        String silent = "127.0.0.1:" + server.getLocalPort();
+        try (var probe = client.withTimeout(Duration.ofSeconds(1))) {
+            assertThatThrownBy(() -> probe.fetchStatus(silent)).hasMessage("timed out after 1 s");
+        }
+        try (var probe = client.withTimeout(TIMEOUT)) {
+            assertThatThrownBy(() -> probe.fetchStatus("127.0.0.1:" + TestPorts.reserve()))
+                    .hasMessageContaining("connection refused");
+        }
+        try (var probe = new PeerClient(NodeTls.off(), "s3\ncret")) {
+            assertThatThrownBy(() -> probe.fetchStatus(silent))
+                    .hasMessage("invalid address or status-token");
         }
     }
 
