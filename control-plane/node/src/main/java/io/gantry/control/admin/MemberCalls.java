@@ -20,10 +20,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** What operators ask about the members, and how they change them. */
 public final class MemberCalls {
     /**
-     * A node that has just started is slow on a busy host. The rest of the 15 s that the CLI waits
-     * is for the quorum check and a leadership transfer.
+     * A node that has just started is slow on a busy host. Leaves time for the quorum check within
+     * the 15 s that the CLI waits.
      */
-    private static final Duration NEW_NODE_TIMEOUT = Duration.ofSeconds(6);
+    private static final Duration NEW_NODE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Membership membership;
     private final PeerClient client;
@@ -135,7 +135,7 @@ public final class MemberCalls {
         }
         String where = newcomer.address();
         JsonNode status;
-        try (var probe = client.withTimeout(NEW_NODE_TIMEOUT)) {
+        try (var probe = client.newClient(NEW_NODE_TIMEOUT)) {
             status = probe.fetchStatus(where);
         } catch (IOException failed) {
             throw OperatorRefused.conflict(

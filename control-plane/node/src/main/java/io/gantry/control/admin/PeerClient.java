@@ -58,7 +58,7 @@ public final class PeerClient implements AutoCloseable {
     }
 
     /** A new client with another timeout for connecting (including TLS) and for status requests. */
-    PeerClient withTimeout(Duration timeout) {
+    PeerClient newClient(Duration timeout) {
         return new PeerClient(tls, statusToken, timeout);
     }
 

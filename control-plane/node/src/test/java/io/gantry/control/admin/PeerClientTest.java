@@ -55,10 +55,10 @@ class PeerClientTest {
     @Test
     void aFailedStatusRequestNamesItsCauseAndNeverTheToken() {
         String silent = "127.0.0.1:" + server.getLocalPort();
-        try (var probe = client.withTimeout(Duration.ofSeconds(1))) {
+        try (var probe = client.newClient(Duration.ofSeconds(1))) {
             assertThatThrownBy(() -> probe.fetchStatus(silent)).hasMessage("timed out after 1 s");
         }
-        try (var probe = client.withTimeout(TIMEOUT)) {
+        try (var probe = client.newClient(TIMEOUT)) {
             assertThatThrownBy(() -> probe.fetchStatus("127.0.0.1:" + TestPorts.reserve()))
                     .hasMessageContaining("connection refused");
         }

@@ -195,6 +195,7 @@ class MembershipTest {
             nodes.crash(slow);
             nodes.listenOn("127.0.0.2");
             nodes.start(slow);
+            // Each new connection to it takes longer than a status poll waits.
             var client = vertx.createNetClient();
             vertx.createNetServer()
                     .connectHandler(

@@ -185,7 +185,7 @@ public final class Membership {
     }
 
     private MemberRules rules(Members members) {
-        return new MemberRules(members, rollCall.majority());
+        return new MemberRules(members, rollCall.majorityIncludingSlow());
     }
 
     /** The new leader if this node is the one to go. */

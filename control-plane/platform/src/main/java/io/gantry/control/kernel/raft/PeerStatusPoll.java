@@ -2,9 +2,7 @@ package io.gantry.control.kernel.raft;
 
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.transport.RpcChannels;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +19,7 @@ import tools.jackson.core.JacksonException;
 
 /** Asks all members how they stand. Needs neither a leader nor a quorum. */
 final class PeerStatusPoll {
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(1);
+    private static final long BOUND_MILLIS = 1_000;
 
     /** Gives the other nodes a moment to answer once a majority has. */
     private static final Executor AFTER_STRAGGLERS =
@@ -30,14 +28,8 @@ final class PeerStatusPoll {
     private final Group group;
     private final PeerLink link;
     private final Supplier<PeerStatus> own;
-    private final Duration timeout;
 
     PeerStatusPoll(Group group, PeerLink link, Supplier<PeerStatus> own) {
-        this(group, link, own, DEFAULT_TIMEOUT);
-    }
-
-    private PeerStatusPoll(Group group, PeerLink link, Supplier<PeerStatus> own, Duration timeout) {
-        this.timeout = timeout;
         this.group = group;
         this.link = link;
         this.own = own;
@@ -66,7 +58,7 @@ final class PeerStatusPoll {
         var calls = new ArrayList<CompletableFuture<?>>();
         for (RaftPeer other : asked) {
             calls.add(
-                    ask(other.getId(), answers)
+                    ask(link, BOUND_MILLIS, other.getId(), answers)
                             .thenRun(
                                     () -> {
                                         if (suffice.test(answers.keySet())) {
@@ -79,40 +71,50 @@ final class PeerStatusPoll {
     }
 
     /**
-     * Those who are up, including slow ones. Blocks for four seconds at most.
+     * Those who are up. Blocks for a second at most.
      *
      * @throws LogUnavailable unless they are a majority: a leader that has lost the others does not
      *     know for a while that it leads no more
      */
     Set<RaftPeerId> majority() {
-        Members members = group.members();
-        var up = new HashSet<>(answers().join().keySet());
-        List<RaftPeer> missing =
-                members.others(group.self()).stream()
-                        .filter(peer -> !up.contains(peer.getId()))
-                        .toList();
-        if (!missing.isEmpty()) {
-            up.addAll(retry(missing));
+        return requireMajority(answers().join().keySet());
+    }
+
+    /**
+     * The same within four seconds. The open connections come first, because they need no TLS
+     * handshake. The retry has its own link, because a concurrent poll's timeout resets this one.
+     */
+    Set<RaftPeerId> majorityIncludingSlow() {
+        var answers = new ConcurrentHashMap<>(answers().join());
+        PeerLink separate = link.newLink();
+        try {
+            var retries =
+                    group.members().others(group.self()).stream()
+                            .map(RaftPeer::getId)
+                            .filter(id -> !answers.containsKey(id))
+                            .map(
+                                    id ->
+                                            ask(
+                                                    separate,
+                                                    RpcChannels.RPC_TIMEOUT.toMillis(),
+                                                    id,
+                                                    answers))
+                            .toArray(CompletableFuture<?>[]::new);
+            CompletableFuture.allOf(retries).join();
+        } finally {
+            // Closing waits for a name lookup that is in progress.
+            Thread.ofVirtual().start(separate::close);
         }
+        return requireMajority(answers.keySet());
+    }
+
+    private Set<RaftPeerId> requireMajority(Set<RaftPeerId> up) {
+        Members members = group.members();
         if (!members.isMajority(up)) {
             throw LogUnavailable.noQuorum(
                     "%d of %d nodes answered".formatted(up.size(), members.current().size()));
         }
         return up;
-    }
-
-    /** Waits longer, on its own link: the timeout of a concurrent poll resets the shared one. */
-    private Set<RaftPeerId> retry(List<RaftPeer> missing) {
-        PeerLink separate = link.newLink();
-        try {
-            return new PeerStatusPoll(group, separate, own, RpcChannels.RPC_TIMEOUT)
-                    .poll(missing, _ -> false)
-                    .join()
-                    .keySet();
-        } finally {
-            // Closing waits for a name lookup that is in progress.
-            Thread.ofVirtual().start(separate::close);
-        }
     }
 
     /** A node that was removed finds its log closed; it can still ask the others. */
@@ -126,9 +128,10 @@ final class PeerStatusPoll {
         }
     }
 
-    private CompletableFuture<?> ask(RaftPeerId id, Map<RaftPeerId, PeerStatus> answers) {
+    private CompletableFuture<?> ask(
+            PeerLink link, long timeoutMillis, RaftPeerId id, Map<RaftPeerId, PeerStatus> answers) {
         return link.send(group.ask(id, PeerStatus.QUESTION))
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
                 .handle(
                         (reply, failure) -> {
                             if (failure != null) {
