@@ -46,11 +46,13 @@ from_maven() {
 # The client compiles against the image's Node.js. Functions expect the SDK in their runtime.
 from_npm() {
     local node=$PWD/root/opt/engine
+    # Most of the build is the client's own curl, which only calls the runtime API. These shorten it.
+    local -x CONFIG_SHELL=/bin/sh CFLAGS='-O0 -pipe' enable_dependency_tracking=no
     PATH=$node/bin:$PATH npm_config_nodedir=$node CPATH=$node/include npm install --prefix root/var/runtime --no-audit --no-fund --loglevel=error \
         aws-lambda-ric@4.0.2 @aws-sdk/lib-dynamodb \
         @aws-sdk/client-{auto-scaling,backup,cloudformation,cloudwatch,cloudwatch-logs,codedeploy,dynamodb,ec2,ecr,ecs,elastic-load-balancing-v2} \
         @aws-sdk/client-{eventbridge,iam,kms,lambda,rds,route-53,s3,secrets-manager,sfn,sns,sqs,ssm,sts} >/dev/null
-    rm -rf root/var/runtime/node_modules/@aws-sdk/*/dist-types
+    rm -rf root/var/runtime/node_modules/@{aws-sdk,smithy}/*/dist-types
     # Modules that are imported ignore NODE_PATH, and search the parents of /var/task.
     ln -s runtime/node_modules root/var/node_modules
 }
