@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.time.Await;
+import io.gantry.control.kernel.log.LogTiming;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.Membership.Change;
 import io.gantry.control.kernel.raft.Membership.Node;
@@ -248,6 +249,25 @@ class MembershipTest {
             leader(nodes).add(nodes.peer(4));
             assertThat(ended(nodes).progress()).isEqualTo(Progress.DONE);
             assertMembers(nodes, "n1", "n2", "n3", "n4");
+        }
+    }
+
+    @Test
+    void aLeaderWithLongTimeoutsWaitsForTheFirstResponseOfANewNode() throws Exception {
+        try (var nodes = Nodes.founded(directory, 1, 2, Limits.USUAL)) {
+            nodes.leader();
+            nodes.crash(1);
+            // The timeout of a leader that was elected at the second attempt.
+            LogTiming usual = LogTiming.DEFAULT;
+            nodes.timing(
+                    new LogTiming(
+                            usual.election().multipliedBy(2), usual.heartbeat(), usual.submit()));
+            nodes.start(1);
+            leader(nodes).add(nodes.peer(2));
+            Thread.sleep(1_000);
+            nodes.start(2);
+            assertThat(ended(nodes).text()).isEmpty();
+            assertMembers(nodes, "n1", "n2");
         }
     }
 

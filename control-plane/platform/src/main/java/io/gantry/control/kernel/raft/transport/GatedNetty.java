@@ -69,6 +69,11 @@ public final class GatedNetty implements RpcType {
         @Override
         public LogAppender newLogAppender(
                 RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
+            if (division.getRaftConf().getPeer(follower.getId()) == null) {
+                // Ratis backdates a new node's last response by the leader's upper timeout, which
+                // can exceed the time that the node is given to respond.
+                follower.updateLastRpcResponseTime();
+            }
             return notices.with(
                     ServerFactory.super.newLogAppender(
                             withOwnLock(division), withLostReplies(leader), follower));
