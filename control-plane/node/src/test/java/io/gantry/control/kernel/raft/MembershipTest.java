@@ -264,8 +264,23 @@ class MembershipTest {
                             usual.election().multipliedBy(2), usual.heartbeat(), usual.submit()));
             nodes.start(1);
             leader(nodes).add(nodes.peer(2));
+            // Lets the leader check the progress before the node can respond.
             Thread.sleep(1_000);
             nodes.start(2);
+            assertThat(ended(nodes).text()).isEmpty();
+            assertMembers(nodes, "n1", "n2");
+        }
+    }
+
+    @Test
+    void aSilentNewNodeIsGivenUpAndCanBeAddedLater() throws Exception {
+        try (var nodes = Nodes.founded(directory, 1, 2, Limits.USUAL)) {
+            leader(nodes).add(nodes.peer(2));
+            assertThat(ended(nodes).text()).contains("did not answer for too long");
+            assertMembers(nodes, "n1");
+
+            nodes.start(2);
+            leader(nodes).add(nodes.peer(2));
             assertThat(ended(nodes).text()).isEmpty();
             assertMembers(nodes, "n1", "n2");
         }
