@@ -11,6 +11,8 @@ import io.gantry.worker.endpoints.http.Request;
 import io.gantry.worker.endpoints.http.TaskShares;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -110,9 +112,22 @@ class SharedAddressTest {
         address.begin();
         assertThat(address.available()).isFalse();
         server.close().await();
+        awaitFreePort();
         time.advance(Duration.ofSeconds(2));
         assertThat(address.available()).isTrue();
         address.close();
+    }
+
+    /** The JDK closes a registered socket at its selector's next turn, after the close returns. */
+    private void awaitFreePort() {
+        Await.atMost(SECONDS)
+                .ignoring(IOException.class)
+                .until(
+                        "the port is free",
+                        () -> {
+                            new ServerSocket(port, 1, InetAddress.ofLiteral(ADDRESS)).close();
+                            return true;
+                        });
     }
 
     /** Amazon's agent does not listen there: it lets the kernel send the packets elsewhere. */
