@@ -38,7 +38,7 @@ import tools.jackson.databind.ObjectMapper;
 public final class ApiClient {
     private static final Protocol ECS = new Protocol("ecs", "AmazonEC2ContainerServiceV20141113.");
     private static final Protocol LOGS = new Protocol("logs", "Logs_20140328.");
-    private static final Duration LIMIT = Duration.ofSeconds(15);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration DOWNLOAD = Duration.ofMinutes(5);
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -46,13 +46,29 @@ public final class ApiClient {
     private final List<URI> nodes;
     private final Credentials credentials;
     private final String region;
+    private final Duration timeout;
     private String trouble = "";
 
     public ApiClient(HttpClient http, List<URI> nodes, Credentials credentials, String region) {
+        this(http, nodes, credentials, region, DEFAULT_TIMEOUT);
+    }
+
+    private ApiClient(
+            HttpClient http,
+            List<URI> nodes,
+            Credentials credentials,
+            String region,
+            Duration timeout) {
         this.http = http;
         this.nodes = nodes;
         this.credentials = credentials;
         this.region = region;
+        this.timeout = timeout;
+    }
+
+    /** The same client with another timeout for a response and for its retries. */
+    ApiClient withTimeout(Duration timeout) {
+        return new ApiClient(http, nodes, credentials, region, timeout);
     }
 
     /** The prefix is null for the query protocol. */
@@ -142,7 +158,7 @@ public final class ApiClient {
         if (found == null) {
             throw new Failure(
                     "%s: no node answered within %d s; the last one: %s"
-                            .formatted(name, LIMIT.toSeconds(), trouble));
+                            .formatted(name, timeout.toSeconds(), trouble));
         }
         return found;
     }
@@ -184,9 +200,9 @@ public final class ApiClient {
     }
 
     /** The first attempt does not count: on a slow machine, its TLS set-up can use up the limit. */
-    private static <T> @Nullable T retry(Supplier<@Nullable T> attempt) {
+    private <T> @Nullable T retry(Supplier<@Nullable T> attempt) {
         T first = attempt.get();
-        return first != null ? first : Patience.await(LIMIT, attempt);
+        return first != null ? first : Patience.await(timeout, attempt);
     }
 
     private byte[] askAny(Protocol protocol, String path, String operation, byte[] body) {
@@ -212,7 +228,7 @@ public final class ApiClient {
         if (reply == null) {
             throw new Failure(
                     "%s: no node answered as it should within %d s; the last one: %s"
-                            .formatted(operation, LIMIT.toSeconds(), trouble));
+                            .formatted(operation, timeout.toSeconds(), trouble));
         }
         return reply;
     }
@@ -221,7 +237,14 @@ public final class ApiClient {
             Protocol protocol, URI uri, String operation, byte[] body, String invocation) {
         HttpRequest request =
                 HttpRequest.newBuilder(
-                                signed(protocol, uri, operation, body, credentials, region, LIMIT),
+                                signed(
+                                        protocol,
+                                        uri,
+                                        operation,
+                                        body,
+                                        credentials,
+                                        region,
+                                        timeout),
                                 (_, _) -> true)
                         .header("amz-sdk-invocation-id", invocation)
                         .build();

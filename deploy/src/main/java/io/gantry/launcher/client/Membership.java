@@ -20,6 +20,9 @@ public final class Membership {
     private static final Duration STEP = Duration.ofMillis(300);
     private static final int LEADERS = 5;
 
+    /** The leader may wait for the new node, for slow members and for a leadership transfer. */
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
+
     private final Remote remote;
     private final Progress progress;
 
@@ -146,7 +149,7 @@ public final class Membership {
     private void change(String name, JsonNode request) {
         for (int attempt = 0; attempt < LEADERS; attempt++) {
             ApiClient leader = leader().api();
-            JsonNode reply = leader.operate(name, request);
+            JsonNode reply = leader.withTimeout(CHANGE_TIMEOUT).operate(name, request);
             if (reply.path("begun").asBoolean()) {
                 await(leader);
                 return;

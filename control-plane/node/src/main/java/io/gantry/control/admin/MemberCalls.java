@@ -20,8 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** What operators ask about the members, and how they change them. */
 public final class MemberCalls {
     /**
-     * A node that has just started is slow on a busy host. Leaves time for the quorum check within
-     * the 15 s that the CLI waits.
+     * A node that has just started is slow on a busy host. Leaves time for the quorum check and a
+     * leadership transfer within the 30 s that the CLI waits.
      */
     private static final Duration NEW_NODE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -139,7 +139,7 @@ public final class MemberCalls {
             status = probe.fetchStatus(where);
         } catch (IOException failed) {
             throw OperatorRefused.conflict(
-                    "Cannot get the status of %s: %s. A node must run there, with the settings node-id: %s, address: %s and join: (addresses of nodes that are members).%s"
+                    "Cannot get the status of %s: %s. A new node needs the settings node-id: %s, address: %s and join: (addresses of nodes that are members).%s"
                             .formatted(
                                     where,
                                     failed.getMessage(),
