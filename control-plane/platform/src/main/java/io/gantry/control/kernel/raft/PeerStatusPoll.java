@@ -3,6 +3,7 @@ package io.gantry.control.kernel.raft;
 import io.gantry.control.kernel.log.LogUnavailable;
 import io.gantry.control.kernel.raft.transport.RpcChannels;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,28 +38,32 @@ final class PeerStatusPoll {
 
     /** Completes within a second with the answers of those that are up, this node included. */
     CompletableFuture<Map<RaftPeerId, PeerStatus>> answers() {
-        return poll(group.members().others(group.self()), _ -> false);
+        return poll(link, BOUND_MILLIS, group.members().others(group.self()), _ -> false);
     }
 
     /** The same without a node that is lost, and without a long wait for more than a majority. */
     CompletableFuture<Map<RaftPeerId, PeerStatus>> without(RaftPeerId lost) {
-        Members members = group.members();
-        List<RaftPeer> asked =
-                members.others(group.self()).stream()
-                        .filter(peer -> !peer.getId().equals(lost))
-                        .toList();
-        return poll(asked, members::isMajority);
+        return poll(link, BOUND_MILLIS, othersExcept(Set.of(lost)), group.members()::isMajority);
+    }
+
+    private List<RaftPeer> othersExcept(Set<RaftPeerId> excluded) {
+        return group.members().others(group.self()).stream()
+                .filter(peer -> !excluded.contains(peer.getId()))
+                .toList();
     }
 
     private CompletableFuture<Map<RaftPeerId, PeerStatus>> poll(
-            List<RaftPeer> asked, Predicate<Set<RaftPeerId>> suffice) {
+            PeerLink via,
+            long timeoutMillis,
+            List<RaftPeer> asked,
+            Predicate<Set<RaftPeerId>> suffice) {
         var answers = new ConcurrentHashMap<RaftPeerId, PeerStatus>();
         noteOwn(answers);
         var enough = new CompletableFuture<Boolean>();
         var calls = new ArrayList<CompletableFuture<?>>();
         for (RaftPeer other : asked) {
             calls.add(
-                    ask(link, BOUND_MILLIS, other.getId(), answers)
+                    ask(via, timeoutMillis, other.getId(), answers)
                             .thenRun(
                                     () -> {
                                         if (suffice.test(answers.keySet())) {
@@ -81,31 +86,24 @@ final class PeerStatusPoll {
     }
 
     /**
-     * The same within four seconds. The open connections come first, because they need no TLS
-     * handshake. The retry has its own link, because a concurrent poll's timeout resets this one.
+     * Like {@link #majority}, but asks those who did not answer again, for three more seconds. The
+     * first poll uses the open connections, which need no TLS handshake. The second has its own,
+     * because the timeout of a concurrent poll resets the shared ones.
      */
     Set<RaftPeerId> majorityIncludingSlow() {
-        var answers = new ConcurrentHashMap<>(answers().join());
-        PeerLink separate = link.newLink();
-        try {
-            var retries =
-                    group.members().others(group.self()).stream()
-                            .map(RaftPeer::getId)
-                            .filter(id -> !answers.containsKey(id))
-                            .map(
-                                    id ->
-                                            ask(
-                                                    separate,
-                                                    RpcChannels.RPC_TIMEOUT.toMillis(),
-                                                    id,
-                                                    answers))
-                            .toArray(CompletableFuture<?>[]::new);
-            CompletableFuture.allOf(retries).join();
-        } finally {
-            // Closing waits for a name lookup that is in progress.
-            Thread.ofVirtual().start(separate::close);
+        var up = new HashSet<>(answers().join().keySet());
+        List<RaftPeer> missing = othersExcept(up);
+        if (!missing.isEmpty()) {
+            PeerLink separate = link.newLink();
+            try {
+                long timeoutMillis = RpcChannels.RPC_TIMEOUT.toMillis();
+                up.addAll(poll(separate, timeoutMillis, missing, _ -> false).join().keySet());
+            } finally {
+                // Closing waits for a name lookup that is in progress.
+                Thread.ofVirtual().start(separate::close);
+            }
         }
-        return requireMajority(answers.keySet());
+        return requireMajority(up);
     }
 
     private Set<RaftPeerId> requireMajority(Set<RaftPeerId> up) {
@@ -129,13 +127,13 @@ final class PeerStatusPoll {
     }
 
     private CompletableFuture<?> ask(
-            PeerLink link, long timeoutMillis, RaftPeerId id, Map<RaftPeerId, PeerStatus> answers) {
-        return link.send(group.ask(id, PeerStatus.QUESTION))
+            PeerLink via, long timeoutMillis, RaftPeerId id, Map<RaftPeerId, PeerStatus> answers) {
+        return via.send(group.ask(id, PeerStatus.QUESTION))
                 .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
                 .handle(
                         (reply, failure) -> {
                             if (failure != null) {
-                                link.reset(id);
+                                via.reset(id);
                             } else if (reply.isSuccess()) {
                                 note(id, reply.getMessage(), answers);
                             }
