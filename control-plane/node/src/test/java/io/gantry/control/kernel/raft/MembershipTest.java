@@ -18,6 +18,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.util.DataQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -253,7 +256,40 @@ class MembershipTest {
     }
 
     @Test
-    void aLeaderWithLongTimeoutsWaitsForTheFirstResponseOfANewNode() throws Exception {
+    void aLostMemberCanBeReplacedAfterItsAppenderFailed() throws Exception {
+        try (var nodes = Nodes.founded(directory, 3, 4, Limits.USUAL)) {
+            RaftNode leader = nodes.node(nodes.leader());
+            write(leader, "before");
+            List<LogAppender> failed = leader.appenders();
+            assertThat(failed).hasSize(2);
+            Await.THREADS.until(
+                    "all entries are acknowledged",
+                    () -> failed.stream().noneMatch(LogAppender::hasAppendEntries));
+            int lost = nodes.follower();
+            nodes.crash(lost);
+            for (LogAppender appender : failed) {
+                failAtNextEntry(appender);
+            }
+            write(leader, "after");
+            Await.THREADS.until(
+                    "both appenders are restarted",
+                    () ->
+                            failed.stream().noneMatch(LogAppender::isRunning)
+                                    && leader.appenders().size() == 2);
+
+            nodes.start(4);
+            leader.membership().replace("n" + lost, nodes.peer(4));
+            assertThat(ended(nodes).text()).isEmpty();
+            Await.THREADS.until("an appender stops", () -> leader.appenders().size() == 2);
+            assertThat(leader.appenders())
+                    .extracting(appender -> appender.getFollowerId().toString())
+                    .contains("n4")
+                    .doesNotContain("n" + lost);
+        }
+    }
+
+    @Test
+    void aSilentNewNodeGetsItsFullTimeAndCanBeAddedLater() throws Exception {
         try (var nodes = Nodes.founded(directory, 1, 2, Limits.USUAL)) {
             nodes.leader();
             nodes.crash(1);
@@ -263,20 +299,12 @@ class MembershipTest {
                     new LogTiming(
                             usual.election().multipliedBy(2), usual.heartbeat(), usual.submit()));
             nodes.start(1);
-            leader(nodes).add(nodes.peer(2));
-            // Lets the leader check the progress before the node can respond.
-            Thread.sleep(1_000);
-            nodes.start(2);
-            assertThat(ended(nodes).text()).isEmpty();
-            assertMembers(nodes, "n1", "n2");
-        }
-    }
-
-    @Test
-    void aSilentNewNodeIsGivenUpAndCanBeAddedLater() throws Exception {
-        try (var nodes = Nodes.founded(directory, 1, 2, Limits.USUAL)) {
-            leader(nodes).add(nodes.peer(2));
+            Membership leader = leader(nodes);
+            long start = System.nanoTime();
+            leader.add(nodes.peer(2));
             assertThat(ended(nodes).text()).contains("did not answer for too long");
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                    .isGreaterThanOrEqualTo(Duration.ofSeconds(15));
             assertMembers(nodes, "n1");
 
             nodes.start(2);
@@ -335,6 +363,14 @@ class MembershipTest {
                                         .allMatch(node -> node.behind() <= 1);
                     });
         }
+    }
+
+    /** Leaves an entry in the appender's buffer, as a failed read of the log does. */
+    @SuppressWarnings("unchecked")
+    private static void failAtNextEntry(LogAppender appender) throws Exception {
+        var field = LogAppenderBase.class.getDeclaredField("buffer");
+        field.setAccessible(true);
+        ((DataQueue<Object>) field.get(appender)).offer(appender.getRaftLog().getEntryWithData(0));
     }
 
     private static Load load(Nodes nodes) throws Exception {

@@ -241,8 +241,8 @@ public final class Membership {
     private static String explain(Throwable cause) {
         return switch (cause) {
             case ReconfigurationTimeoutException _ ->
-                    "the newcomer did not answer for too long while it was sent the log; is its"
-                            + " log's port reachable from the leader?";
+                    "the new node did not answer for too long while it was sent the log; check that"
+                            + " the leader can reach its Raft port";
             case ReconfigurationInProgressException _ -> "another change was under way";
             case SetConfigurationException _ -> "the members have changed meanwhile";
             case NotLeaderException _ -> "leadership has changed meanwhile; ask again";

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,12 +105,7 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
                         group, liveness, parts.contact, parts.deserted, config.clock(), timeout);
         this.quorum =
                 new QuorumCheck(
-                        group,
-                        liveness,
-                        parts.notices::appenders,
-                        parts.contact,
-                        parts.loop,
-                        timeout);
+                        group, liveness, this::appenders, parts.contact, parts.loop, timeout);
         this.membership = new Membership(group, rollCall, handover);
         this.roles = new RoleWatch(group, removal, config.clock(), parts.loop, parts.failure);
         this.founding =
@@ -306,6 +302,10 @@ public final class RaftNode implements CommandLog, Replica, AutoCloseable {
 
     Group group() {
         return group;
+    }
+
+    List<LogAppender> appenders() {
+        return parts.notices.appenders();
     }
 
     /** Who is in the group. */

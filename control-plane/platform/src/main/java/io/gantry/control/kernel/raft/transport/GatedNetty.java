@@ -1,12 +1,12 @@
 package io.gantry.control.kernel.raft.transport;
 
+import static io.gantry.control.kernel.raft.transport.Proxies.invoke;
+import static io.gantry.control.kernel.raft.transport.Proxies.proxy;
+
 import io.gantry.control.kernel.raft.disk.DurabilityGate;
 import io.gantry.control.kernel.raft.election.ElectionTimeouts;
 import io.gantry.control.kernel.raft.election.LeaderContact;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.Callable;
 import org.apache.ratis.conf.Parameters;
@@ -74,9 +74,13 @@ public final class GatedNetty implements RpcType {
                 // can exceed the time that the node is given to respond.
                 follower.updateLastRpcResponseTime();
             }
-            return notices.with(
-                    ServerFactory.super.newLogAppender(
-                            withOwnLock(division), withLostReplies(leader), follower));
+            // The notices forget an appender that has failed, so each replacement registers.
+            return RestartingAppender.create(
+                    withLostReplies(leader),
+                    state ->
+                            notices.with(
+                                    ServerFactory.super.newLogAppender(
+                                            withOwnLock(division), state, follower)));
         }
 
         @Override
@@ -199,19 +203,5 @@ public final class GatedNetty implements RpcType {
                     Object answer = single ? gated.answer(arguments[0]) : null;
                     return answer != null ? answer : invoke(inner, method, arguments);
                 });
-    }
-
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-    }
-
-    private static Object invoke(Object target, Method method, Object @Nullable [] arguments)
-            throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException failed) {
-            throw failed.getCause();
-        }
     }
 }

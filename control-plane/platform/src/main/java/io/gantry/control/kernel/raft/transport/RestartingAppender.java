@@ -1,0 +1,84 @@
+package io.gantry.control.kernel.raft.transport;
+
+import static io.gantry.control.kernel.raft.transport.Proxies.invoke;
+import static io.gantry.control.kernel.raft.transport.Proxies.proxy;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces a log appender that failed with an exception, and keeps its follower's progress. Ratis
+ * 3.3.0 would treat the member as a new node from then on: no node could be added while the member
+ * is down, and a failed add would stop replication to it for the rest of the term.
+ */
+final class RestartingAppender {
+    private static final Logger log = LoggerFactory.getLogger(RestartingAppender.class);
+
+    /** Keeps a recurring exception from causing a busy loop. */
+    private static final Duration RESTART_DELAY = Duration.ofMillis(100);
+
+    private final LeaderState leader;
+    private final Function<LeaderState, LogAppender> factory;
+    private volatile LogAppender current;
+    private boolean stopped;
+    private long failures;
+
+    private RestartingAppender(LeaderState original, Function<LeaderState, LogAppender> factory) {
+        this.factory = factory;
+        this.leader =
+                proxy(
+                        LeaderState.class,
+                        (_, method, arguments) -> {
+                            if (method.getName().equals("restart")) {
+                                restart();
+                                return null;
+                            }
+                            return invoke(original, method, arguments);
+                        });
+        this.current = factory.apply(leader);
+    }
+
+    /** An appender that delegates to the latest one from {@code factory}. */
+    @SuppressWarnings("ReferenceEquality") // Ratis removes appenders by identity.
+    static LogAppender create(LeaderState leader, Function<LeaderState, LogAppender> factory) {
+        var appender = new RestartingAppender(leader, factory);
+        return proxy(
+                LogAppender.class,
+                (self, method, arguments) ->
+                        switch (method.getName()) {
+                            case "stopAsync" -> appender.stop();
+                            case "equals" -> self == arguments[0];
+                            case "hashCode" -> appender.hashCode();
+                            default -> invoke(appender.current, method, arguments);
+                        });
+    }
+
+    /** Runs on the failed appender's thread, which a stop interrupts. */
+    private void restart() {
+        // A recurring failure is logged at doubling intervals.
+        if (Long.bitCount(++failures) == 1) {
+            log.atWarn()
+                    .addKeyValue("follower", String.valueOf(current.getFollowerId()))
+                    .addKeyValue("failures", failures)
+                    .log("log appender failed; restarting it");
+        }
+        LockSupport.parkNanos(RESTART_DELAY.toNanos());
+        synchronized (this) {
+            if (!stopped) {
+                current = factory.apply(leader);
+                current.start();
+            }
+        }
+    }
+
+    private synchronized CompletableFuture<?> stop() {
+        stopped = true;
+        return current.stopAsync();
+    }
+}
