@@ -15,6 +15,8 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
 import io.gantry.launcher.text.EscapingLayout;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where logs go and who may write into them, unless the property {@code logback.configurationFile}
@@ -32,21 +34,32 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     private static final FileSize FILE_SIZE = FileSize.valueOf("16MB");
     private static final int OLD_FILES = 3;
 
+    /**
+     * Logs why replication to a follower failed, at every restart. All followers share its limit.
+     */
+    private static final String REPLICATION_LOGGER =
+            "org.apache.ratis.server.leader.LogAppenderDaemon";
+
     @Override
     public ExecutionStatus configure(LoggerContext context) {
         if (System.getProperty("logback.configurationFile") != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
-        String file = System.getProperty("gantry.log");
+        configure(context, System.getProperty("gantry.log"));
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    void configure(LoggerContext context, @Nullable String file) {
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         if ("off".equals(file)) {
             root.setLevel(Level.OFF);
-            return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+            return;
         }
         // While a node is away they tell so dozens of times a second, each time with a stack trace;
         // the metrics and "gantry status" say the same in one number.
         context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
         context.getLogger("org.apache.ratis.util.LifeCycle").setLevel(Level.OFF);
+        context.getLogger(REPLICATION_LOGGER).setLevel(Level.WARN);
         context.getLogger("com.hazelcast").setLevel(Level.WARN);
         // It warns of every node that is configured by its name.
         context.getLogger("com.hazelcast.instance.AddressPicker").setLevel(Level.ERROR);
@@ -56,7 +69,6 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger("com.github.dockerjava.zerodep").setLevel(Level.WARN);
         root.setLevel(Level.INFO);
         root.addAppender(file == null ? console() : rolling(file));
-        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
     private OutputStreamAppender<ILoggingEvent> console() {
@@ -94,6 +106,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         appender.setName(name);
         appender.setContext(context);
         appender.setEncoder(encoder);
+        appender.addFilter(new LogRateLimit(REPLICATION_LOGGER, Duration.ofSeconds(10)));
         appender.start();
         return appender;
     }

@@ -74,7 +74,7 @@ public final class GatedNetty implements RpcType {
                 // can exceed the time that the node is given to respond.
                 follower.updateLastRpcResponseTime();
             }
-            // The notices forget an appender that has failed, so each replacement registers.
+            // CommitNotices drops stopped appenders, so each replacement is registered.
             return RestartingAppender.create(
                     withLostReplies(leader),
                     state ->

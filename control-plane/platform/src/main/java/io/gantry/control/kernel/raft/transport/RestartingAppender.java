@@ -9,8 +9,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a log appender that failed with an exception, and keeps its follower's progress. Ratis
@@ -18,8 +16,6 @@ import org.slf4j.LoggerFactory;
  * is down, and a failed add would stop replication to it for the rest of the term.
  */
 final class RestartingAppender {
-    private static final Logger log = LoggerFactory.getLogger(RestartingAppender.class);
-
     /** Keeps a recurring exception from causing a busy loop. */
     private static final Duration RESTART_DELAY = Duration.ofMillis(100);
 
@@ -27,7 +23,6 @@ final class RestartingAppender {
     private final Function<LeaderState, LogAppender> factory;
     private volatile LogAppender current;
     private boolean stopped;
-    private long failures;
 
     private RestartingAppender(LeaderState original, Function<LeaderState, LogAppender> factory) {
         this.factory = factory;
@@ -59,15 +54,10 @@ final class RestartingAppender {
                         });
     }
 
-    /** Runs on the failed appender's thread, which a stop interrupts. */
+    /**
+     * Runs on the failed appender's thread, which a stop interrupts. Ratis has logged the cause.
+     */
     private void restart() {
-        // A recurring failure is logged at doubling intervals.
-        if (Long.bitCount(++failures) == 1) {
-            log.atWarn()
-                    .addKeyValue("follower", String.valueOf(current.getFollowerId()))
-                    .addKeyValue("failures", failures)
-                    .log("log appender failed; restarting it");
-        }
         LockSupport.parkNanos(RESTART_DELAY.toNanos());
         synchronized (this) {
             if (!stopped) {
