@@ -2,6 +2,7 @@ package io.gantry.control.kernel.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.time.Await;
@@ -13,6 +14,8 @@ import io.gantry.control.kernel.raft.Membership.Progress;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.vertx.core.Vertx;
+import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.util.DataQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -315,6 +319,61 @@ class MembershipTest {
     }
 
     @Test
+    void anAddFailsWhileTheLeaderCannotReadItsLog() throws Exception {
+        try (var nodes = Nodes.founded(directory, 1, 2, Limits.USUAL)) {
+            write(nodes.node(nodes.leader()), "first");
+            // A new term closes the segment.
+            nodes.crash(1);
+            nodes.start(1);
+            write(nodes.node(nodes.leader()), "second");
+            Path segment = evictFirstSegment(nodes.node(1));
+            Path moved = Files.move(segment, directory.resolve("segment"));
+
+            nodes.start(2);
+            leader(nodes).add(nodes.peer(2));
+            assertFailsToSend(nodes);
+
+            Files.move(moved, segment);
+            leader(nodes).add(nodes.peer(2));
+            assertThat(ended(nodes).text()).isEmpty();
+            assertMembers(nodes, "n1", "n2");
+        }
+    }
+
+    @Test
+    void anAddFailsIfTheLeadersSnapshotIsTruncated() throws Exception {
+        assertAddFailsWithSnapshot(5 << 20, 6 << 20);
+    }
+
+    @Test
+    void anAddFailsIfTheLeadersSnapshotIsCorrupt() throws Exception {
+        assertAddFailsWithSnapshot(5 << 20, 5 << 20);
+    }
+
+    /** Both sizes exceed a chunk, so that the new node acknowledges a part of each attempt. */
+    private void assertAddFailsWithSnapshot(int actualBytes, long expectedBytes) throws Exception {
+        try (var nodes = Nodes.founded(directory, 1, 2, SMALL)) {
+            RaftNode first = nodes.node(nodes.leader());
+            for (int i = 0; i < 150; i++) {
+                write(first, "c" + i);
+            }
+            Await.THREADS.until("snapshot taken", () -> first.stats().snapshotIndex() > 0);
+            var snapshot = first.group().division().getStateMachine().getLatestSnapshot();
+            FileInfo file = snapshot.getFiles().getFirst();
+            Files.write(file.getPath(), new byte[actualBytes]);
+            var size = FileInfo.class.getDeclaredField("fileSize");
+            size.setAccessible(true);
+            size.set(file, expectedBytes);
+
+            nodes.start(2);
+            first.membership().add(nodes.peer(2));
+            assertFailsToSend(nodes);
+            var storage = nodes.node(2).group().division().getRaftStorage();
+            assertThat(storage.getStorageDir().getTmpDir().list()).hasSize(1);
+        }
+    }
+
+    @Test
     void aGroupGrowsFromOneAndMovesToOtherMachines() throws Exception {
         try (var nodes = Nodes.founded(directory, 1, 5, Limits.USUAL)) {
             write(nodes.node(nodes.leader()), "first");
@@ -373,6 +432,20 @@ class MembershipTest {
         ((DataQueue<Object>) field.get(appender)).offer(appender.getRaftLog().getEntryWithData(0));
     }
 
+    /** Returns the file that Ratis then has to read. */
+    private static Path evictFirstSegment(RaftNode node) throws Exception {
+        Object cache = call(node.group().division().getRaftLog(), "getRaftLogCache");
+        Object segment =
+                invokeMethod(
+                        cache.getClass().getDeclaredMethod("getSegment", long.class), cache, 0L);
+        call(segment, "evictCache");
+        return ((File) call(segment, "getFile")).toPath();
+    }
+
+    private static Object call(Object target, String method) throws Exception {
+        return invokeMethod(target.getClass().getDeclaredMethod(method), target);
+    }
+
     private static Load load(Nodes nodes) throws Exception {
         RaftNode leader = nodes.node(nodes.leader());
         leader.submit(RandomCommands.found()).get(5, TimeUnit.SECONDS);
@@ -395,6 +468,15 @@ class MembershipTest {
                         });
         Change change = leader(nodes).view().change();
         return Check.present(change, "the change");
+    }
+
+    /** The leader retries first, and then waits for Ratis' timeout. */
+    private static void assertFailsToSend(Nodes nodes) {
+        Membership leader = leader(nodes);
+        Await.atMost(Duration.ofSeconds(60))
+                .until("the add fails", () -> leader.view().change().progress() == Progress.FAILED);
+        assertThat(leader.view().change().text()).contains("the leader failed to send");
+        assertThat(leader.peers()).containsExactly(nodes.peer(1));
     }
 
     private static void assertRefused(Runnable change, String text) {

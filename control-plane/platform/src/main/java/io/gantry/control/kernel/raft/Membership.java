@@ -241,8 +241,9 @@ public final class Membership {
     private static String explain(Throwable cause) {
         return switch (cause) {
             case ReconfigurationTimeoutException _ ->
-                    "the new node did not answer for too long while it was sent the log; check that"
-                            + " the leader can reach its Raft port";
+                    "the new node did not answer for too long, or the leader failed to send it the"
+                            + " entries; check that the leader can reach its Raft port, and look"
+                            + " for warnings in the leader's log";
             case ReconfigurationInProgressException _ -> "another change was under way";
             case SetConfigurationException _ -> "the members have changed meanwhile";
             case NotLeaderException _ -> "leadership has changed meanwhile; ask again";

@@ -2,6 +2,7 @@ package io.gantry.control.kernel.raft;
 
 import io.gantry.common.time.Timers;
 import io.gantry.control.kernel.raft.election.LeaderContact;
+import io.gantry.control.kernel.raft.transport.NewNodeProgress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -64,7 +65,7 @@ final class QuorumCheck {
         if (closed) {
             return;
         }
-        appenders.get().forEach(QuorumCheck::checkNewcomer);
+        appenders.get().forEach(NewNodeProgress::check);
         if (isDiskStuck()) {
             stuckChecks = 0;
             contact.abstain();
@@ -75,13 +76,6 @@ final class QuorumCheck {
             var _ = peers.answers().thenAccept(up -> loop.run(() -> decide(term, up.keySet())));
         } else {
             start();
-        }
-    }
-
-    /** Has Ratis check the progress of a node that is being added, and give up a silent one. */
-    private static void checkNewcomer(LogAppender appender) {
-        if (appender.getLeaderState().isFollowerBootstrapping(appender.getFollower())) {
-            appender.getLeaderState().onFollowerSuccessAppendEntries(appender.getFollower());
         }
     }
 

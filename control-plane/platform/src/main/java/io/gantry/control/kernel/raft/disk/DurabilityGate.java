@@ -199,7 +199,12 @@ public final class DurabilityGate {
     public InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto request)
             throws IOException {
         checkOpen();
-        InstallSnapshotReplyProto reply = onDisk(() -> server.installSnapshot(request));
+        InstallSnapshotReplyProto reply =
+                onDisk(
+                        () -> {
+                            PartialSnapshots.deleteBefore(request, server.getDivision(group));
+                            return server.installSnapshot(request);
+                        });
         boolean whole = request.hasSnapshotChunk() && request.getSnapshotChunk().getDone();
         if (whole && reply.getResult() == InstallSnapshotResult.SUCCESS) {
             onDisk(

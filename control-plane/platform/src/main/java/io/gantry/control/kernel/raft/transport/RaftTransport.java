@@ -1,6 +1,7 @@
 package io.gantry.control.kernel.raft.transport;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.netty.NettyConfigKeys;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -120,6 +122,22 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
             Thread.currentThread().interrupt();
         }
         super.closeImpl();
+    }
+
+    /**
+     * Ratis would resend an unreadable or corrupt snapshot endlessly and without a pause; it
+     * reports the former as an unchecked exception. Throwing leaves the retries to {@link
+     * RestartingAppender}.
+     */
+    @Override
+    public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {
+        super.handleException(peer, failure, reconnect);
+        if (failure instanceof RuntimeException unchecked) {
+            throw unchecked;
+        }
+        if (failure instanceof CorruptedFileException corrupt) {
+            throw new UncheckedIOException(corrupt);
+        }
     }
 
     @Override

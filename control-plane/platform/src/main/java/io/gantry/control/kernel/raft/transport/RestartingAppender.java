@@ -19,10 +19,15 @@ final class RestartingAppender {
     /** Keeps a recurring exception from causing a busy loop. */
     private static final Duration RESTART_DELAY = Duration.ofMillis(100);
 
+    /** Consecutive restarts without a replicated entry, after which an add fails. */
+    private static final int MAX_NEW_NODE_RESTARTS = 20;
+
     private final LeaderState leader;
     private final Function<LeaderState, LogAppender> factory;
     private volatile LogAppender current;
-    private boolean stopped;
+    private volatile boolean stopped;
+    private int restarts;
+    private long lastMatchIndex;
 
     private RestartingAppender(LeaderState original, Function<LeaderState, LogAppender> factory) {
         this.factory = factory;
@@ -59,11 +64,28 @@ final class RestartingAppender {
      */
     private void restart() {
         LockSupport.parkNanos(RESTART_DELAY.toNanos());
+        long matchIndex = current.getFollower().getMatchIndex();
+        restarts = matchIndex == lastMatchIndex ? restarts + 1 : 1;
+        lastMatchIndex = matchIndex;
+        if (restarts > MAX_NEW_NODE_RESTARTS) {
+            awaitEndOfAdd();
+        }
         synchronized (this) {
             if (!stopped) {
                 current = factory.apply(leader);
                 current.start();
             }
+        }
+    }
+
+    /**
+     * Sends nothing more to a new node, so that Ratis times the add out; each restart's heartbeat
+     * would count as progress. Polls because the quorum check sees only running appenders. Returns
+     * at once for a member.
+     */
+    private void awaitEndOfAdd() {
+        while (!stopped && NewNodeProgress.check(current)) {
+            LockSupport.parkNanos(RESTART_DELAY.toNanos());
         }
     }
 
