@@ -4,13 +4,14 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** Passes only the first event of one logger in each interval. */
+/** Passes only the first event of one logger per thread name and interval. */
 final class LogRateLimit extends Filter<ILoggingEvent> {
     private final String logger;
     private final Duration interval;
-    private final AtomicLong lastInterval = new AtomicLong(-1);
+    private final Map<String, Long> lastIntervals = new ConcurrentHashMap<>();
 
     LogRateLimit(String logger, Duration interval) {
         this.logger = logger;
@@ -23,6 +24,7 @@ final class LogRateLimit extends Filter<ILoggingEvent> {
             return FilterReply.NEUTRAL;
         }
         long current = event.getTimeStamp() / interval.toMillis();
-        return lastInterval.getAndSet(current) == current ? FilterReply.DENY : FilterReply.NEUTRAL;
+        Long last = lastIntervals.put(event.getThreadName(), current);
+        return last != null && last == current ? FilterReply.DENY : FilterReply.NEUTRAL;
     }
 }

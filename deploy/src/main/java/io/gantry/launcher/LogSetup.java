@@ -34,9 +34,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     private static final FileSize FILE_SIZE = FileSize.valueOf("16MB");
     private static final int OLD_FILES = 3;
 
-    /**
-     * Logs why replication to a follower failed, at every restart. All followers share its limit.
-     */
+    /** Logs why replication to a follower failed, at every restart. Each follower has a thread. */
     private static final String REPLICATION_LOGGER =
             "org.apache.ratis.server.leader.LogAppenderDaemon";
 

@@ -32,11 +32,12 @@ class LogSetupTest {
         warn(raft, 9_000, "cause 2");
         warn(context.getLogger("other"), 9_000, "cause 3");
         warn(raft, 10_000, "cause 4");
+        Thread.ofPlatform().start(() -> warn(raft, 10_000, "other follower")).join();
         context.stop();
 
         assertThat(file)
                 .content()
-                .contains("cause 1", "cause 3", "cause 4")
+                .contains("cause 1", "cause 3", "cause 4", "other follower")
                 .doesNotContain("cause 2");
     }
 
