@@ -46,29 +46,13 @@ public final class ApiClient {
     private final List<URI> nodes;
     private final Credentials credentials;
     private final String region;
-    private final Duration timeout;
     private String trouble = "";
 
     public ApiClient(HttpClient http, List<URI> nodes, Credentials credentials, String region) {
-        this(http, nodes, credentials, region, DEFAULT_TIMEOUT);
-    }
-
-    private ApiClient(
-            HttpClient http,
-            List<URI> nodes,
-            Credentials credentials,
-            String region,
-            Duration timeout) {
         this.http = http;
         this.nodes = nodes;
         this.credentials = credentials;
         this.region = region;
-        this.timeout = timeout;
-    }
-
-    /** The same client with another timeout for a response and for its retries. */
-    ApiClient withTimeout(Duration timeout) {
-        return new ApiClient(http, nodes, credentials, region, timeout);
     }
 
     /** The prefix is null for the query protocol. */
@@ -132,6 +116,21 @@ public final class ApiClient {
     }
 
     /**
+     * Like {@link #operate}, with a single attempt, at the first node.
+     *
+     * @throws Failure if the node is unreachable or unavailable
+     */
+    JsonNode operateOnce(String name, JsonNode request, Duration timeout) {
+        URI uri = nodes.getFirst().resolve("/gantry/" + name);
+        byte[] body = MAPPER.writeValueAsBytes(request);
+        byte[] reply = ask(ECS, uri, name, body, UUID.randomUUID().toString(), timeout);
+        if (reply == null) {
+            throw new Failure(trouble);
+        }
+        return MAPPER.readTree(reply);
+    }
+
+    /**
      * Fetches what is too large for one answer, such as {@code snapshot}, from any node.
      *
      * @param file that is there already and whose content is replaced
@@ -158,7 +157,7 @@ public final class ApiClient {
         if (found == null) {
             throw new Failure(
                     "%s: no node answered within %d s; the last one: %s"
-                            .formatted(name, timeout.toSeconds(), trouble));
+                            .formatted(name, DEFAULT_TIMEOUT.toSeconds(), trouble));
         }
         return found;
     }
@@ -200,9 +199,9 @@ public final class ApiClient {
     }
 
     /** The first attempt does not count: on a slow machine, its TLS set-up can use up the limit. */
-    private <T> @Nullable T retry(Supplier<@Nullable T> attempt) {
+    private static <T> @Nullable T retry(Supplier<@Nullable T> attempt) {
         T first = attempt.get();
-        return first != null ? first : Patience.await(timeout, attempt);
+        return first != null ? first : Patience.await(DEFAULT_TIMEOUT, attempt);
     }
 
     private byte[] askAny(Protocol protocol, String path, String operation, byte[] body) {
@@ -218,7 +217,8 @@ public final class ApiClient {
                                                 node.resolve(path),
                                                 operation,
                                                 body,
-                                                invocation);
+                                                invocation,
+                                                DEFAULT_TIMEOUT);
                                 if (answer != null) {
                                     return answer;
                                 }
@@ -228,13 +228,18 @@ public final class ApiClient {
         if (reply == null) {
             throw new Failure(
                     "%s: no node answered as it should within %d s; the last one: %s"
-                            .formatted(operation, timeout.toSeconds(), trouble));
+                            .formatted(operation, DEFAULT_TIMEOUT.toSeconds(), trouble));
         }
         return reply;
     }
 
     private byte @Nullable [] ask(
-            Protocol protocol, URI uri, String operation, byte[] body, String invocation) {
+            Protocol protocol,
+            URI uri,
+            String operation,
+            byte[] body,
+            String invocation,
+            Duration timeout) {
         HttpRequest request =
                 HttpRequest.newBuilder(
                                 signed(

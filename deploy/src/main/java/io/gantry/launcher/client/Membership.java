@@ -21,7 +21,10 @@ public final class Membership {
     private static final int LEADERS = 5;
 
     /** The leader may wait for the new node, for slow members and for a leadership transfer. */
-    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Leaves time to call the successor of a leader that hangs. */
+    private static final Duration RETRY_PERIOD = CALL_TIMEOUT.plusSeconds(15);
 
     private final Remote remote;
     private final Progress progress;
@@ -87,6 +90,17 @@ public final class Membership {
         return list().path("nodes").size();
     }
 
+    /** Whether the leader is adding the node, or has added it; false without a leader. */
+    public boolean leaderKnows(String id) {
+        try {
+            JsonNode list = leader().api().operate("members", object());
+            return address(list, id) != null
+                    || list.path("learner").path("id").asString("").equals(id);
+        } catch (ApiClient.RefusedException | Failure noLeader) {
+            return false;
+        }
+    }
+
     public void add(String id, String address) {
         change("members-add", object().put("id", id).put("address", address));
         progress.done("%s (%s) is a member".formatted(id, address));
@@ -114,30 +128,16 @@ public final class Membership {
      * @param to its id; empty for whichever has most of the log
      */
     public void transfer(String to) {
-        for (int attempt = 0; attempt < LEADERS; attempt++) {
-            Leader leader = leader();
-            try {
-                JsonNode reply =
-                        leader.api().operate("transfer-leadership", object().put("to", to));
-                progress.done(
-                        "%s leads now, after %s; it took %d ms"
-                                .formatted(
-                                        reply.path("leader").asString(""),
-                                        leader.id(),
-                                        reply.path("millis").asLong()));
-                return;
-            } catch (ApiClient.RefusedException refused) {
-                if (leader().id().equals(leader.id())) {
-                    throw refused;
-                }
-            }
-        }
-        throw unsettled();
+        Reply reply = callLeader("transfer-leadership", object().put("to", to));
+        progress.done(
+                "%s leads now, after %s; it took %d ms"
+                        .formatted(
+                                reply.body().path("leader").asString(""),
+                                reply.leader().id(),
+                                reply.body().path("millis").asLong()));
     }
 
-    private static Failure unsettled() {
-        return new Failure("Leadership changes too often at the moment; try again.");
-    }
+    private record Reply(Leader leader, JsonNode body) {}
 
     /** The node that leads, and the way to it alone. */
     private record Leader(String id, ApiClient api) {}
@@ -148,15 +148,64 @@ public final class Membership {
 
     private void change(String name, JsonNode request) {
         for (int attempt = 0; attempt < LEADERS; attempt++) {
-            ApiClient leader = leader().api();
-            JsonNode reply = leader.withTimeout(CHANGE_TIMEOUT).operate(name, request);
-            if (reply.path("begun").asBoolean()) {
-                await(leader);
+            Reply reply = callLeader(name, request);
+            if (reply.body().path("begun").asBoolean()) {
+                await(reply.leader().api());
                 return;
             }
-            progress.done(reply.path("leader").asString("") + " leads now");
+            progress.done(reply.body().path("leader").asString("") + " leads now");
         }
-        throw unsettled();
+        throw new Failure("Leadership changes too often at the moment; try again.");
+    }
+
+    /**
+     * Looks up the leader before each attempt.
+     *
+     * @throws ApiClient.RefusedException only if no attempt can have taken effect
+     */
+    private Reply callLeader(String name, JsonNode request) {
+        Leader leader = leader();
+        long deadline = System.nanoTime() + RETRY_PERIOD.toNanos();
+        boolean uncertain = false;
+        try {
+            while (true) {
+                RuntimeException failure;
+                try {
+                    return new Reply(leader, leader.api().operateOnce(name, request, CALL_TIMEOUT));
+                } catch (ApiClient.RefusedException refused) {
+                    if (!isDeposed(leader)) {
+                        throw refused;
+                    }
+                    failure = refused;
+                } catch (Failure unavailable) {
+                    uncertain = true;
+                    failure = unavailable;
+                }
+                if (System.nanoTime() - deadline > 0) {
+                    throw failure;
+                }
+                Patience.rest(STEP.toMillis());
+                leader = leader();
+            }
+        } catch (ApiClient.RefusedException | Failure failure) {
+            throw uncertain ? unknownOutcome(failure) : failure;
+        }
+    }
+
+    private boolean isDeposed(Leader leader) {
+        try {
+            return !leader().id().equals(leader.id());
+        } catch (Failure noLeader) {
+            return false;
+        }
+    }
+
+    private static Failure unknownOutcome(Exception cause) {
+        return new Failure(
+                "The leader did not confirm the request, but it may have taken effect; look at"
+                        + " \"gantry members list\". The last error: "
+                        + cause.getMessage(),
+                cause);
     }
 
     /** The node that leads, alone: others would refuse. */
@@ -195,7 +244,12 @@ public final class Membership {
     private void await(ApiClient leader) {
         long told = -1;
         while (true) {
-            JsonNode list = leader.operate("members", object());
+            JsonNode list;
+            try {
+                list = leader.operate("members", object());
+            } catch (ApiClient.RefusedException | Failure unavailable) {
+                throw unknownOutcome(unavailable);
+            }
             JsonNode change = list.path("change");
             switch (change.path("progress").asString("")) {
                 case "DONE" -> {

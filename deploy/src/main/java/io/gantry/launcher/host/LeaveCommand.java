@@ -127,13 +127,13 @@ public final class LeaveCommand implements Callable<Integer> {
         } catch (RuntimeException failure) {
             if (!force) {
                 throw new Failure(
-                        "The node is not removed from the control plane: %s%nIf it is the last one, or was removed already, use --force."
+                        "Removing the node from the control plane failed: %s%nIf it is the last one, or was removed already, use --force."
                                 .formatted(failure.getMessage()),
                         failure);
             }
             service.progress()
                     .done(
-                            "the node is not removed from the control plane: "
+                            "removing the node from the control plane failed: "
                                     + failure.getMessage());
         }
     }

@@ -10,6 +10,7 @@ import io.gantry.launcher.text.Progress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Nodes that come to the installation of this machine, or leave it, with their processes. */
 public final class LocalMembers {
@@ -30,8 +31,7 @@ public final class LocalMembers {
                 () -> {
                     var session = Session.open(layout);
                     Member node = start(session, id);
-                    var membership = new Membership(session.remote(), progress);
-                    attempt(session, node, () -> membership.add(id, address(node)));
+                    attempt(session, node, membership -> membership.add(id, address(node)));
                     save(session, session.installation().with(id));
                 });
     }
@@ -55,8 +55,10 @@ public final class LocalMembers {
                     var session = Session.open(layout);
                     Member leaving = session.installation().member(old);
                     Member node = start(session, id);
-                    var membership = new Membership(session.remote(), progress);
-                    attempt(session, node, () -> membership.replace(old, id, address(node)));
+                    attempt(
+                            session,
+                            node,
+                            membership -> membership.replace(old, id, address(node)));
                     save(session, session.installation().with(id).without(old));
                     end(session, leaving);
                 });
@@ -67,19 +69,22 @@ public final class LocalMembers {
         WorkerEndpoints.follow(changed, session.supervisor(), progress);
     }
 
-    /** What was refused leaves nothing behind; what may have been done is left alone. */
-    private void attempt(Session session, Member node, Runnable change) {
+    /** After a failure, deletes the new node unless it may be a member or become one. */
+    private void attempt(Session session, Member node, Consumer<Membership> change) {
+        var membership = new Membership(session.remote(), progress);
         try {
-            change.run();
-        } catch (ApiClient.RefusedException refused) {
-            stop(session, node);
-            throw refused;
-        } catch (Failure failed) {
+            change.accept(membership);
+        } catch (ApiClient.RefusedException | Failure failed) {
+            boolean known = membership.leaderKnows(node.name());
             NodeStatus status = session.pages().status(node);
-            if (status != null && status.isJoining()) {
+            boolean notAdded =
+                    status == null
+                            ? failed instanceof ApiClient.RefusedException
+                            : status.isJoining();
+            if (!known && notAdded) {
                 stop(session, node);
             } else {
-                session.installation().with(node.name()).save();
+                save(session, session.installation().with(node.name()));
                 progress.done(node.name() + " may be a member by now and goes on");
             }
             throw failed;
