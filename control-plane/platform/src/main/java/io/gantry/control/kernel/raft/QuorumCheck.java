@@ -65,7 +65,7 @@ final class QuorumCheck {
         if (closed) {
             return;
         }
-        appenders.get().forEach(NewNodeProgress::check);
+        appenders.get().forEach(NewNodeProgress::checkIfAdding);
         if (isDiskStuck()) {
             stuckChecks = 0;
             contact.abstain();

@@ -56,6 +56,7 @@ public final class DurabilityGate {
 
     private final RaftGroupId group;
     private final Path directory;
+    private final PartialSnapshots partialSnapshots = new PartialSnapshots();
     private final Consumer<Throwable> failed;
     private final AppendLock lock = new AppendLock();
     private volatile @Nullable String waitingFor;
@@ -199,12 +200,7 @@ public final class DurabilityGate {
     public InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto request)
             throws IOException {
         checkOpen();
-        InstallSnapshotReplyProto reply =
-                onDisk(
-                        () -> {
-                            PartialSnapshots.deleteBefore(request, server.getDivision(group));
-                            return server.installSnapshot(request);
-                        });
+        InstallSnapshotReplyProto reply = onDisk(() -> partialSnapshots.install(server, request));
         boolean whole = request.hasSnapshotChunk() && request.getSnapshotChunk().getDone();
         if (whole && reply.getResult() == InstallSnapshotResult.SUCCESS) {
             onDisk(

@@ -11,7 +11,7 @@ public final class NewNodeProgress {
      *
      * @return whether the appender's follower is such a node
      */
-    public static boolean check(LogAppender appender) {
+    public static boolean checkIfAdding(LogAppender appender) {
         boolean adding = appender.getLeaderState().isFollowerBootstrapping(appender.getFollower());
         if (adding) {
             appender.getLeaderState().onFollowerSuccessAppendEntries(appender.getFollower());

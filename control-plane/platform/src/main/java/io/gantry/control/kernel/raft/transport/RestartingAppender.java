@@ -19,7 +19,7 @@ final class RestartingAppender {
     /** Keeps a recurring exception from causing a busy loop. */
     private static final Duration RESTART_DELAY = Duration.ofMillis(100);
 
-    /** Consecutive restarts without a replicated entry, after which an add fails. */
+    /** Consecutive restarts without a replicated entry, after which an add is left to time out. */
     private static final int MAX_NEW_NODE_RESTARTS = 20;
 
     private final LeaderState leader;
@@ -84,7 +84,7 @@ final class RestartingAppender {
      * at once for a member.
      */
     private void awaitEndOfAdd() {
-        while (!stopped && NewNodeProgress.check(current)) {
+        while (!stopped && NewNodeProgress.checkIfAdding(current)) {
             LockSupport.parkNanos(RESTART_DELAY.toNanos());
         }
     }
