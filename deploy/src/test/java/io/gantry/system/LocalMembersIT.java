@@ -3,6 +3,7 @@ package io.gantry.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gantry.common.net.TestPorts;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,22 +22,30 @@ class LocalMembersIT {
                         Path.of(System.getProperty("gantry.distribution")),
                         Path.of(System.getProperty("java.home")));
         try {
-            gantry.run(
-                    "up",
-                    "--port=" + TestPorts.reserve(50),
-                    "--nodes=2",
-                    "--workers=1",
-                    "--engine=process");
+            int port = TestPorts.reserve(50);
+            var up =
+                    gantry.run(
+                            "up", "--port=" + port, "--nodes=1", "--workers=1", "--engine=process");
+            assertThat(up.code()).as(up.output()).isZero();
+            assertThat(gantry.run("members", "add", "n2").code()).isZero();
 
             // Below three nodes, the add precedes the removal.
             assertThat(gantry.run("members", "replace", "w1", "n3").output())
-                    .contains("there is no node w1", "n3 may be a member");
+                    .contains("there is no node w1", "n3 may be a member")
+                    .doesNotContain("n3 stopped");
             assertThat(gantry.run("members", "replace", "w1", "n4").output())
                     .contains("there is no node w1", "n4 stopped");
 
-            assertThat(gantry.run("members", "list").output())
-                    .containsPattern("n3 +\\w+ +yes")
-                    .doesNotContain("n4");
+            assertThat(gantry.run("members", "list").output()).contains("n3").doesNotContain("n4");
+            assertThat(gantry.run("members", "remove", "n3").output()).contains("n3 is no member");
+
+            // What a change with an unknown outcome can leave.
+            Path description = directory.resolve("home/installation.yaml");
+            Files.writeString(
+                    description, Files.readString(description).replace("n1,n2", "n1,n2,n3"));
+            assertThat(gantry.run("members", "remove", "n3").output())
+                    .contains("n3 is not a member");
+            assertThat(description).content().contains("members: n1,n2\n");
         } finally {
             gantry.run("down", "--wipe");
         }

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -20,17 +19,13 @@ public final class Membership {
     private static final Duration STEP = Duration.ofMillis(300);
     private static final int LEADERS = 5;
 
-    /** The leader may wait for the new node, for slow members and for a leadership transfer. */
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
-
-    /** Leaves time to call the successor of a leader that hangs. */
-    private static final Duration RETRY_PERIOD = CALL_TIMEOUT.plusSeconds(15);
-
     private final Remote remote;
+    private final LeaderClient leaderClient;
     private final Progress progress;
 
     public Membership(Remote remote, Progress progress) {
         this.remote = remote;
+        this.leaderClient = new LeaderClient(remote);
         this.progress = progress;
     }
 
@@ -90,15 +85,17 @@ public final class Membership {
         return list().path("nodes").size();
     }
 
-    /** Whether the leader is adding the node, or has added it; false without a leader. */
-    public boolean leaderKnows(String id) {
-        try {
-            JsonNode list = leader().api().operate("members", object());
-            return address(list, id) != null
-                    || list.path("learner").path("id").asString("").equals(id);
-        } catch (ApiClient.RefusedException | Failure noLeader) {
-            return false;
-        }
+    /** Asks the leader whether the node is a member or is being added or removed. */
+    public boolean includes(String id) {
+        JsonNode list = leaderClient.leader().api().operate("members", object());
+        JsonNode change = list.path("change");
+        boolean changing =
+                change.path("progress").asString("").equals("RUNNING")
+                        && List.of(change.path("what").asString("").split(" ")).contains(id);
+        return changing
+                || list.path("nodes")
+                        .valueStream()
+                        .anyMatch(node -> node.path("id").asString("").equals(id));
     }
 
     public void add(String id, String address) {
@@ -128,7 +125,7 @@ public final class Membership {
      * @param to its id; empty for whichever has most of the log
      */
     public void transfer(String to) {
-        Reply reply = callLeader("transfer-leadership", object().put("to", to));
+        LeaderClient.Reply reply = leaderClient.call("transfer-leadership", object().put("to", to));
         progress.done(
                 "%s leads now, after %s; it took %d ms"
                         .formatted(
@@ -137,18 +134,13 @@ public final class Membership {
                                 reply.body().path("millis").asLong()));
     }
 
-    private record Reply(Leader leader, JsonNode body) {}
-
-    /** The node that leads, and the way to it alone. */
-    private record Leader(String id, ApiClient api) {}
-
     private static ObjectNode object() {
         return JsonMapper.shared().createObjectNode();
     }
 
     private void change(String name, JsonNode request) {
         for (int attempt = 0; attempt < LEADERS; attempt++) {
-            Reply reply = callLeader(name, request);
+            LeaderClient.Reply reply = leaderClient.call(name, request);
             if (reply.body().path("begun").asBoolean()) {
                 await(reply.leader().api());
                 return;
@@ -158,89 +150,6 @@ public final class Membership {
         throw new Failure("Leadership changes too often at the moment; try again.");
     }
 
-    /**
-     * Looks up the leader before each attempt.
-     *
-     * @throws ApiClient.RefusedException only if no attempt can have taken effect
-     */
-    private Reply callLeader(String name, JsonNode request) {
-        Leader leader = leader();
-        long deadline = System.nanoTime() + RETRY_PERIOD.toNanos();
-        boolean uncertain = false;
-        try {
-            while (true) {
-                RuntimeException failure;
-                try {
-                    return new Reply(leader, leader.api().operateOnce(name, request, CALL_TIMEOUT));
-                } catch (ApiClient.RefusedException refused) {
-                    if (!isDeposed(leader)) {
-                        throw refused;
-                    }
-                    failure = refused;
-                } catch (Failure unavailable) {
-                    uncertain = true;
-                    failure = unavailable;
-                }
-                if (System.nanoTime() - deadline > 0) {
-                    throw failure;
-                }
-                Patience.rest(STEP.toMillis());
-                leader = leader();
-            }
-        } catch (ApiClient.RefusedException | Failure failure) {
-            throw uncertain ? unknownOutcome(failure) : failure;
-        }
-    }
-
-    private boolean isDeposed(Leader leader) {
-        try {
-            return !leader().id().equals(leader.id());
-        } catch (Failure noLeader) {
-            return false;
-        }
-    }
-
-    private static Failure unknownOutcome(Exception cause) {
-        return new Failure(
-                "The leader did not confirm the request, but it may have taken effect; look at"
-                        + " \"gantry members list\". The last error: "
-                        + cause.getMessage(),
-                cause);
-    }
-
-    /** The node that leads, alone: others would refuse. */
-    private Leader leader() {
-        Leader found = Patience.await(Duration.ofSeconds(15), this::findLeader);
-        if (found == null) {
-            throw new Failure("The control plane has no leader: is a majority of its nodes up?");
-        }
-        return found;
-    }
-
-    private @Nullable Leader findLeader() {
-        JsonNode list = list();
-        String id = list.path("leader").asString("");
-        String address = address(list, id);
-        return address == null
-                ? null
-                : new Leader(
-                        id,
-                        new ApiClient(
-                                remote.http(),
-                                List.of(remote.member(list, address)),
-                                remote.credentials(),
-                                remote.region()));
-    }
-
-    private static @Nullable String address(JsonNode list, String id) {
-        for (JsonNode node : list.path("nodes")) {
-            if (node.path("id").asString("").equals(id)) {
-                return node.path("address").asString("");
-            }
-        }
-        return null;
-    }
-
     private void await(ApiClient leader) {
         long told = -1;
         while (true) {
@@ -248,7 +157,7 @@ public final class Membership {
             try {
                 list = leader.operate("members", object());
             } catch (ApiClient.RefusedException | Failure unavailable) {
-                throw unknownOutcome(unavailable);
+                throw LeaderClient.unknownOutcome(unavailable);
             }
             JsonNode change = list.path("change");
             switch (change.path("progress").asString("")) {

@@ -42,7 +42,15 @@ public final class LocalMembers {
                 () -> {
                     var session = Session.open(layout);
                     Member node = session.installation().member(id);
-                    new Membership(session.remote(), progress).remove(id);
+                    var membership = new Membership(session.remote(), progress);
+                    // An interrupted change can leave a node here that is not a member.
+                    boolean leftover =
+                            session.installation().names().contains(id) && !membership.includes(id);
+                    if (leftover) {
+                        progress.done(id + " is not a member; deleting its files");
+                    } else {
+                        membership.remove(id);
+                    }
                     save(session, session.installation().without(id));
                     end(session, node);
                 });
@@ -75,19 +83,24 @@ public final class LocalMembers {
         try {
             change.accept(membership);
         } catch (ApiClient.RefusedException | Failure failed) {
-            boolean known = membership.leaderKnows(node.name());
-            NodeStatus status = session.pages().status(node);
-            boolean notAdded =
-                    status == null
-                            ? failed instanceof ApiClient.RefusedException
-                            : status.isJoining();
-            if (!known && notAdded) {
-                stop(session, node);
-            } else {
+            if (mayBeMember(membership, node)) {
                 save(session, session.installation().with(node.name()));
-                progress.done(node.name() + " may be a member by now and goes on");
+                progress.done(
+                        node.name()
+                                + " may be a member by now and goes on; run \"gantry members remove\""
+                                + " for a node that \"gantry members list\" does not show");
+            } else {
+                stop(session, node);
             }
             throw failed;
+        }
+    }
+
+    private static boolean mayBeMember(Membership membership, Member node) {
+        try {
+            return membership.includes(node.name());
+        } catch (ApiClient.RefusedException | Failure noLeader) {
+            return true;
         }
     }
 
@@ -112,7 +125,8 @@ public final class LocalMembers {
     private Member start(Session session, String id) {
         Installation installation = session.installation();
         Member node = installation.node(id);
-        if (installation.names().contains(id)) {
+        if (installation.names().contains(id)
+                || new Membership(session.remote(), progress).includes(id)) {
             throw new Failure(id + " is a member already.");
         }
         Supervisor.checkPorts(List.of(node));

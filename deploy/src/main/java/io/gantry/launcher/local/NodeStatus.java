@@ -38,11 +38,6 @@ public record NodeStatus(
         @Nullable Long freeBytes,
         @Nullable List<String> members) {
 
-    /** Whether it is no member yet. */
-    boolean isJoining() {
-        return role.equals("JOINING");
-    }
-
     /** Whether a node that waits to be added knows to what. */
     boolean applies() {
         return group != null && !group.isEmpty();
