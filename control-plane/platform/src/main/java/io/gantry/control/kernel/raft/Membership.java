@@ -56,7 +56,7 @@ public final class Membership {
     /**
      * The latest change that was begun on this node.
      *
-     * @param what such as {@code add n4}
+     * @param what such as {@code add n4}; the CLI looks for node ids among its words
      * @param newcomer whoever is to become a member by it
      * @param text why it failed, else empty
      */
@@ -95,6 +95,8 @@ public final class Membership {
         Map<RaftPeerId, PeerStatus> answers = rollCall.answers().join();
         long committed =
                 answers.values().stream().mapToLong(PeerStatus::committed).max().orElse(-1);
+        // Before the members, so that they reflect a change that is reported as done.
+        Change change = latest.get();
         var nodes = new ArrayList<Node>();
         for (RaftPeer member : group.members().current()) {
             PeerStatus standing = answers.get(member.getId());
@@ -110,7 +112,7 @@ public final class Membership {
         }
         RaftPeerId leader = group.leader();
         return new View(
-                groupId(), nodes, leader == null ? "" : leader.toString(), committed, latest.get());
+                groupId(), nodes, leader == null ? "" : leader.toString(), committed, change);
     }
 
     /**
