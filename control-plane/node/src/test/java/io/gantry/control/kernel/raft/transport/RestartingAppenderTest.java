@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,11 @@ class RestartingAppenderTest {
                     if (!method.getName().startsWith("get")) {
                         calls.add(method.getName() + " " + number);
                     }
-                    return method.getName().equals("getLeaderState") ? leader : null;
+                    return switch (method.getName()) {
+                        case "getLeaderState" -> leader;
+                        case "getFollower" -> proxy(FollowerInfo.class, (_, _, _) -> 0L);
+                        default -> null;
+                    };
                 });
     }
 }
