@@ -2,7 +2,6 @@ package io.gantry.control.kernel.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
 
 import io.gantry.common.check.Check;
 import io.gantry.common.time.Await;
@@ -14,17 +13,11 @@ import io.gantry.control.kernel.raft.Membership.Progress;
 import io.gantry.control.kernel.raft.RaftConfig.Limits;
 import io.gantry.control.services.ecs.core.state.ClusterState;
 import io.vertx.core.Vertx;
-import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.server.leader.LogAppender;
-import org.apache.ratis.server.leader.LogAppenderBase;
-import org.apache.ratis.server.storage.FileInfo;
-import org.apache.ratis.util.DataQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -32,8 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 class MembershipTest {
-    private static final Limits SMALL =
-            new Limits(50_000, 64 << 20, 1_000, 1 << 19, 100, 20, 1 << 16);
+    static final Limits SMALL = new Limits(50_000, 64 << 20, 1_000, 1 << 19, 100, 20, 1 << 16);
 
     @TempDir Path directory;
 
@@ -47,7 +39,7 @@ class MembershipTest {
             assertThatThrownBy(() -> newcomer.catchUp().get(10, TimeUnit.SECONDS))
                     .hasMessageContaining("has not been added");
             leader(nodes).add(nodes.peer(4));
-            assertThat(ended(nodes).progress()).isEqualTo(Progress.DONE);
+            assertDone(nodes, "add n4");
             load.await(50);
             load.stop();
             assertMembers(nodes, "n1", "n2", "n3", "n4");
@@ -95,7 +87,7 @@ class MembershipTest {
             var load = load(nodes);
             load.await(50);
             assertThat(leader(nodes).remove("n" + gone)).isNull();
-            assertThat(ended(nodes).progress()).isEqualTo(Progress.DONE);
+            assertDone(nodes, "remove n" + gone);
             assertThat(nodes.node(gone).removed().get(10, TimeUnit.SECONDS))
                     .contains("n" + gone + " was removed");
             nodes.crash(gone);
@@ -158,7 +150,7 @@ class MembershipTest {
             nodes.crash(dead);
             nodes.start(4);
             assertThat(leader(nodes).replace("n" + dead, nodes.peer(4))).isNull();
-            assertThat(ended(nodes).progress()).isEqualTo(Progress.DONE);
+            assertDone(nodes, "replace n" + dead + " by n4");
             load.await(20);
             load.stop();
             assertKept(nodes, load);
@@ -260,39 +252,6 @@ class MembershipTest {
     }
 
     @Test
-    void aLostMemberCanBeReplacedAfterItsAppenderFailed() throws Exception {
-        try (var nodes = Nodes.founded(directory, 3, 4, Limits.USUAL)) {
-            RaftNode leader = nodes.node(nodes.leader());
-            write(leader, "before");
-            List<LogAppender> failed = leader.appenders();
-            assertThat(failed).hasSize(2);
-            Await.THREADS.until(
-                    "all entries are acknowledged",
-                    () -> failed.stream().noneMatch(LogAppender::hasAppendEntries));
-            int lost = nodes.follower();
-            nodes.crash(lost);
-            for (LogAppender appender : failed) {
-                failAtNextEntry(appender);
-            }
-            write(leader, "after");
-            Await.THREADS.until(
-                    "both appenders are restarted",
-                    () ->
-                            failed.stream().noneMatch(LogAppender::isRunning)
-                                    && leader.appenders().size() == 2);
-
-            nodes.start(4);
-            leader.membership().replace("n" + lost, nodes.peer(4));
-            assertThat(ended(nodes).text()).isEmpty();
-            Await.THREADS.until("an appender stops", () -> leader.appenders().size() == 2);
-            assertThat(leader.appenders())
-                    .extracting(appender -> appender.getFollowerId().toString())
-                    .contains("n4")
-                    .doesNotContain("n" + lost);
-        }
-    }
-
-    @Test
     void aSilentNewNodeGetsItsFullTimeAndCanBeAddedLater() throws Exception {
         try (var nodes = Nodes.founded(directory, 1, 2, Limits.USUAL)) {
             nodes.leader();
@@ -315,61 +274,6 @@ class MembershipTest {
             leader(nodes).add(nodes.peer(2));
             assertThat(ended(nodes).text()).isEmpty();
             assertMembers(nodes, "n1", "n2");
-        }
-    }
-
-    @Test
-    void anAddFailsWhileTheLeaderCannotReadItsLog() throws Exception {
-        try (var nodes = Nodes.founded(directory, 1, 2, Limits.USUAL)) {
-            write(nodes.node(nodes.leader()), "first");
-            // A new term closes the segment.
-            nodes.crash(1);
-            nodes.start(1);
-            write(nodes.node(nodes.leader()), "second");
-            Path segment = evictFirstSegment(nodes.node(1));
-            Path moved = Files.move(segment, directory.resolve("segment"));
-
-            nodes.start(2);
-            leader(nodes).add(nodes.peer(2));
-            assertFailsToSend(nodes);
-
-            Files.move(moved, segment);
-            leader(nodes).add(nodes.peer(2));
-            assertThat(ended(nodes).text()).isEmpty();
-            assertMembers(nodes, "n1", "n2");
-        }
-    }
-
-    @Test
-    void anAddFailsIfTheLeadersSnapshotIsTruncated() throws Exception {
-        assertAddFailsWithSnapshot(5 << 20, 6 << 20);
-    }
-
-    @Test
-    void anAddFailsIfTheLeadersSnapshotIsCorrupt() throws Exception {
-        assertAddFailsWithSnapshot(5 << 20, 5 << 20);
-    }
-
-    /** Both sizes exceed a chunk, so that the new node acknowledges a part of each attempt. */
-    private void assertAddFailsWithSnapshot(int actualBytes, long expectedBytes) throws Exception {
-        try (var nodes = Nodes.founded(directory, 1, 2, SMALL)) {
-            RaftNode first = nodes.node(nodes.leader());
-            for (int i = 0; i < 150; i++) {
-                write(first, "c" + i);
-            }
-            Await.THREADS.until("snapshot taken", () -> first.stats().snapshotIndex() > 0);
-            var snapshot = first.group().division().getStateMachine().getLatestSnapshot();
-            FileInfo file = snapshot.getFiles().getFirst();
-            Files.write(file.getPath(), new byte[actualBytes]);
-            var size = FileInfo.class.getDeclaredField("fileSize");
-            size.setAccessible(true);
-            size.set(file, expectedBytes);
-
-            nodes.start(2);
-            first.membership().add(nodes.peer(2));
-            assertFailsToSend(nodes);
-            var storage = nodes.node(2).group().division().getRaftStorage();
-            assertThat(storage.getStorageDir().getTmpDir().list()).hasSize(1);
         }
     }
 
@@ -424,40 +328,18 @@ class MembershipTest {
         }
     }
 
-    /** Leaves an entry in the appender's buffer, as a failed read of the log does. */
-    @SuppressWarnings("unchecked")
-    private static void failAtNextEntry(LogAppender appender) throws Exception {
-        var field = LogAppenderBase.class.getDeclaredField("buffer");
-        field.setAccessible(true);
-        ((DataQueue<Object>) field.get(appender)).offer(appender.getRaftLog().getEntryWithData(0));
-    }
-
-    /** Returns the file that Ratis then has to read. */
-    private static Path evictFirstSegment(RaftNode node) throws Exception {
-        Object cache = call(node.group().division().getRaftLog(), "getRaftLogCache");
-        Object segment =
-                invokeMethod(
-                        cache.getClass().getDeclaredMethod("getSegment", long.class), cache, 0L);
-        call(segment, "evictCache");
-        return ((File) call(segment, "getFile")).toPath();
-    }
-
-    private static Object call(Object target, String method) throws Exception {
-        return invokeMethod(target.getClass().getDeclaredMethod(method), target);
-    }
-
     private static Load load(Nodes nodes) throws Exception {
         RaftNode leader = nodes.node(nodes.leader());
         leader.submit(RandomCommands.found()).get(5, TimeUnit.SECONDS);
         return new Load(nodes, 3);
     }
 
-    private static Membership leader(Nodes nodes) {
+    static Membership leader(Nodes nodes) {
         return nodes.node(nodes.leader()).membership();
     }
 
     /** The end of the change that the leader has begun. */
-    private static Change ended(Nodes nodes) {
+    static Change ended(Nodes nodes) {
         Await.atMost(Duration.ofSeconds(30))
                 .everyMillis(2)
                 .until(
@@ -470,13 +352,11 @@ class MembershipTest {
         return Check.present(change, "the change");
     }
 
-    /** The leader retries first, and then waits for Ratis' timeout. */
-    private static void assertFailsToSend(Nodes nodes) {
-        Membership leader = leader(nodes);
-        Await.atMost(Duration.ofSeconds(60))
-                .until("the add fails", () -> leader.view().change().progress() == Progress.FAILED);
-        assertThat(leader.view().change().text()).contains("the leader failed to send");
-        assertThat(leader.peers()).containsExactly(nodes.peer(1));
+    /** The CLI reads node ids from the description before it deletes a local node's files. */
+    private static void assertDone(Nodes nodes, String description) {
+        Change change = ended(nodes);
+        assertThat(change.progress()).isEqualTo(Progress.DONE);
+        assertThat(change.what()).isEqualTo(description);
     }
 
     private static void assertRefused(Runnable change, String text) {
@@ -485,7 +365,7 @@ class MembershipTest {
                 .hasMessageContaining(text);
     }
 
-    private static void assertMembers(Nodes nodes, String... ids) {
+    static void assertMembers(Nodes nodes, String... ids) {
         Await.THREADS.until(
                 "all know the members",
                 () ->
