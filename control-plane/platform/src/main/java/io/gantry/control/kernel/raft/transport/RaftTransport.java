@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * Ratis' Netty transport, which offers no way to add TLS.
  */
 public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, PeerConnections> {
+    private static final Duration SNAPSHOT_RETRY_DELAY = Duration.ofMillis(250);
+
     private final RaftServer server;
     private final ChannelTls tls;
     private final InetSocketAddress address;
@@ -156,8 +158,19 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
             throws IOException {
-        return call(request.getServerRequest(), message().setInstallSnapshotRequest(request))
-                .getInstallSnapshotReply();
+        try {
+            return call(request.getServerRequest(), message().setInstallSnapshotRequest(request))
+                    .getInstallSnapshotReply();
+        } catch (IOException failed) {
+            // Ratis retries without a pause, which would occupy a core while a follower is down.
+            try {
+                Thread.sleep(SNAPSHOT_RETRY_DELAY);
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+                throw IOUtils.toInterruptedIOException("sending a snapshot", stopping);
+            }
+            throw failed;
+        }
     }
 
     @Override
