@@ -1,6 +1,7 @@
 package io.gantry.control.admin;
 
 import io.gantry.common.http.LateHttpClient;
+import io.gantry.control.kernel.raft.transport.PeerAddresses;
 import io.gantry.control.kernel.tls.NodeTls;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -90,16 +91,22 @@ public final class PeerClient implements AutoCloseable {
         }
         // The JDK sends the configured server name only if the URI holds an IP address.
         try {
-            String ip = InetAddress.getByName(uri.getHost()).getHostAddress();
-            return URI.create(
-                    "https://"
-                            + (ip.contains(":") ? '[' + ip + ']' : ip)
-                            + ':'
-                            + uri.getPort()
-                            + path);
+            return ipUri(InetAddress.getByName(uri.getHost()), uri.getPort(), path);
         } catch (UnknownHostException reportedByTheRequest) {
             return uri;
         }
+    }
+
+    /** Uses the last known address, so the request must name its recipient. */
+    public URI memberUri(Peer member, String path) throws IOException {
+        var address = PeerAddresses.SYSTEM.resolve(member.raft().address(), timeout);
+        return ipUri(address.getAddress(), member.basePort(), path);
+    }
+
+    private URI ipUri(InetAddress host, int port, String path) {
+        String ip = host.getHostAddress();
+        return URI.create(
+                scheme() + "://" + (ip.contains(":") ? '[' + ip + ']' : ip) + ':' + port + path);
     }
 
     private static boolean isSecure(URI uri) {

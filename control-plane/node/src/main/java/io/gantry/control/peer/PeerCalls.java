@@ -23,12 +23,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Both ends of the calls between members: the sender signs with the installation's root key, and
  * the receiver accepts no other key.
  */
 public final class PeerCalls {
+    private static final String RECIPIENT = "recipient";
+
     private final Replica replica;
     private final Supplier<List<Peer>> members;
     private final String self;
@@ -51,7 +54,7 @@ public final class PeerCalls {
     }
 
     /**
-     * Posts a message as JSON to {@code /gantry/<call>}.
+     * Posts a message as a JSON object to {@code /gantry/<call>}.
      *
      * @param timeout until the response begins
      */
@@ -61,8 +64,14 @@ public final class PeerCalls {
         if (identity == null) {
             return CompletableFuture.failedFuture(new IOException("this node has no root key yet"));
         }
-        URI uri = client.uri(peer.address(), "/gantry/" + call);
-        byte[] body = JsonMapper.shared().writeValueAsBytes(message);
+        URI uri;
+        try {
+            uri = client.memberUri(peer, "/gantry/" + call);
+        } catch (IOException unresolved) {
+            return CompletableFuture.failedFuture(unresolved);
+        }
+        ObjectNode fields = JsonMapper.shared().valueToTree(message);
+        byte[] body = JsonMapper.shared().writeValueAsBytes(fields.put(RECIPIENT, peer.id()));
         var request =
                 HttpRequest.newBuilder(uri).timeout(timeout).POST(BodyPublishers.ofByteArray(body));
         SigV4Signer.sign(
@@ -91,6 +100,7 @@ public final class PeerCalls {
             @Override
             public JsonNode answer(JsonNode request, Identity caller) {
                 authenticate(caller);
+                validateRecipient(request);
                 return call.answer(request);
             }
         };
@@ -107,9 +117,20 @@ public final class PeerCalls {
             @Override
             public Content open(JsonNode request, Identity caller) {
                 authenticate(caller);
+                validateRecipient(request);
                 return download.open(request);
             }
         };
+    }
+
+    /**
+     * A node that has taken over another's address must not count as a second copy of a blob or
+     * key. Earlier releases name no recipient.
+     */
+    private void validateRecipient(JsonNode request) {
+        if (!request.path(RECIPIENT).asString(self).equals(self)) {
+            throw OperatorRefused.conflict("The call is not addressed to " + self + '.');
+        }
     }
 
     /** The operator API has verified the signature already. */

@@ -15,6 +15,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.util.NetUtils.StaticResolution;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,18 @@ class PeerClientTest {
 
     private void write(String text) throws IOException {
         peer.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aMemberIsCalledAtItsLastKnownAddress() throws Exception {
+        var member = new Peer("n2", "member.test", 8700);
+        try (var client = new PeerClient(NodeTls.off(), "")) {
+            StaticResolution.put(member.host(), "127.0.0.2");
+            assertThat(client.memberUri(member, "/a")).hasToString("http://127.0.0.2:8700/a");
+            // The JVM rejects this host without a DNS query.
+            StaticResolution.put(member.host(), "[");
+            assertThat(client.memberUri(member, "/a")).hasToString("http://127.0.0.2:8700/a");
+        }
     }
 
     @Test

@@ -391,7 +391,7 @@ class MembershipTest {
         families.forEach((name, family) -> assertThat(family.lastRevision()).isEqualTo(1));
     }
 
-    private static void assertSame(Collection<RaftNode> nodes) throws Exception {
+    static void assertSame(Collection<RaftNode> nodes) throws Exception {
         for (RaftNode node : nodes) {
             node.catchUp().get(5, TimeUnit.SECONDS);
         }

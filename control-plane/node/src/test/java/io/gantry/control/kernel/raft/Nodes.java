@@ -34,20 +34,20 @@ public final class Nodes implements AutoCloseable {
     private LogTiming timing = LogTiming.DEFAULT;
 
     Nodes(Path directory, int count, Limits limits) {
-        this(directory, count, count, limits);
+        this(directory, count, peers(count), limits);
     }
 
-    private Nodes(Path directory, int founders, int count, Limits limits) {
+    Nodes(Path directory, int founders, List<Peer> peers, Limits limits) {
         this.directory = directory;
         this.founders = founders;
         this.limits = limits;
-        this.peers = peers(count);
+        this.peers = peers;
     }
 
     /** The first few found the group and are started; the others may join it. */
     static Nodes founded(Path directory, int founders, int count, Limits limits)
             throws IOException {
-        var nodes = new Nodes(directory, founders, count, limits);
+        var nodes = new Nodes(directory, founders, peers(count), limits);
         for (int number = 1; number <= founders; number++) {
             nodes.start(number);
         }

@@ -14,6 +14,7 @@ import io.gantry.control.kernel.tls.TlsMode;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -53,8 +54,8 @@ class WireCompatibilityTest {
                                 .newRaftServerRpc(server("other", otherPort))) {
             ours.start();
             ratis.start();
-            assertCallsWork(ours, otherPort);
-            assertCallsWork(ratis, ourPort);
+            assertCallsWork(ours, "other", otherPort);
+            assertCallsWork(ratis, "ours", ourPort);
         }
     }
 
@@ -65,18 +66,54 @@ class WireCompatibilityTest {
                 RaftServerRpc other = transport("other", otherPort, foreign, TlsMode.ACCEPT)) {
             ours.start();
             other.start();
-            assertThatThrownBy(() -> assertCallsWork(ours, otherPort))
+            assertThatThrownBy(() -> assertCallsWork(ours, "other", otherPort))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("PKIX path");
         }
     }
 
-    private static void assertCallsWork(RaftServerRpc from, int port) throws IOException {
+    @Test
+    void aRequestForAnotherNodeIsRejected() throws Exception {
+        try (RaftServerRpc ours = transport("ours", ourPort, authority, TlsMode.OFF);
+                RaftServerRpc ratis =
+                        new NettyFactory(new Parameters())
+                                .newRaftServerRpc(server("other", otherPort))) {
+            ours.start();
+            ratis.start();
+            assertThatThrownBy(() -> assertCallsWork(ratis, "third", ourPort))
+                    .isInstanceOf(IOException.class)
+                    .hasMessage("the address of third leads to ours");
+        }
+    }
+
+    @Test
+    void aSnapshotForANodeThatIsDownFailsAfterAPause() throws Exception {
+        try (RaftServerRpc ours = transport("ours", ourPort, authority, TlsMode.OFF)) {
+            var down = Group.peer(new RaftConfig.Peer("down", "127.0.0.1", otherPort));
+            ours.addRaftPeers(List.of(down));
+            var request =
+                    InstallSnapshotRequestProto.newBuilder()
+                            .setServerRequest(
+                                    RaftRpcRequestProto.newBuilder()
+                                            .setReplyId(down.getId().toByteString()))
+                            .build();
+            for (int attempt = 0; attempt < 2; attempt++) {
+                long start = System.nanoTime();
+                assertThatThrownBy(() -> ours.installSnapshot(request))
+                        .isInstanceOf(ConnectException.class);
+                assertThat(Duration.ofNanos(System.nanoTime() - start))
+                        .isGreaterThan(Duration.ofMillis(200));
+            }
+        }
+    }
+
+    private static void assertCallsWork(RaftServerRpc from, String to, int port)
+            throws IOException {
         from.addRaftPeers(
-                List.of(RaftPeer.newBuilder().setId("to").setAddress("127.0.0.1:" + port).build()));
+                List.of(RaftPeer.newBuilder().setId(to).setAddress("127.0.0.1:" + port).build()));
         var header =
                 RaftRpcRequestProto.newBuilder()
-                        .setReplyId(RaftPeerId.valueOf("to").toByteString())
+                        .setReplyId(RaftPeerId.valueOf(to).toByteString())
                         .setCallId(5);
         assertThat(
                         from.requestVote(

@@ -99,7 +99,7 @@ final class PeerStatusPoll {
                 long timeoutMillis = RpcChannels.RPC_TIMEOUT.toMillis();
                 up.addAll(poll(separate, timeoutMillis, missing, _ -> false).join().keySet());
             } finally {
-                // Closing waits for a name lookup that is in progress.
+                // Closing waits for a connection attempt that is in progress.
                 Thread.ofVirtual().start(separate::close);
             }
         }

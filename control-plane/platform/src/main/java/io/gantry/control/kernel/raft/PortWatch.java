@@ -1,12 +1,12 @@
 package io.gantry.control.kernel.raft;
 
+import io.gantry.control.kernel.raft.transport.PeerAddresses;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.ratis.util.NetUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,10 +49,11 @@ final class PortWatch implements AutoCloseable {
 
     private Socket connected() throws IOException {
         if (socket == null) {
+            var resolved = PeerAddresses.SYSTEM.resolve(address, tick);
             var fresh = new Socket();
             fresh.setSoTimeout((int) tick.toMillis());
             // A socket that fails to connect closes itself.
-            fresh.connect(NetUtils.createSocketAddr(address), 2 * (int) tick.toMillis());
+            fresh.connect(resolved, 2 * (int) tick.toMillis());
             socket = fresh;
         }
         return socket;

@@ -2,12 +2,16 @@ package io.gantry.control.kernel.raft;
 
 import io.gantry.common.time.LoopThread;
 import io.gantry.control.kernel.raft.transport.ChannelTls;
+import io.gantry.control.kernel.raft.transport.PeerAddresses;
 import io.gantry.control.kernel.raft.transport.PeerConnections;
 import java.time.Duration;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
 
-/** Keeps TLS connections to all members open, so that a failover waits for no handshake. */
+/**
+ * Keeps all members' names resolved and TLS connections to them open, so that a failover waits for
+ * no lookup or handshake.
+ */
 final class Preconnector {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -29,8 +33,9 @@ final class Preconnector {
     }
 
     private void reconcile() {
-        if (tls.connectsWithTls()) {
-            for (RaftPeer peer : group.members().others(group.self())) {
+        for (RaftPeer peer : group.members().others(group.self())) {
+            PeerAddresses.SYSTEM.refresh(peer.getAddress());
+            if (tls.connectsWithTls()) {
                 pools.forEach(pool -> pool.preconnect(peer));
             }
         }

@@ -76,7 +76,7 @@ public record RaftConfig(
     /** A node of the group and where it listens. */
     public record Peer(String id, String host, int port) {
 
-        String address() {
+        public String address() {
             return host + ':' + port;
         }
     }

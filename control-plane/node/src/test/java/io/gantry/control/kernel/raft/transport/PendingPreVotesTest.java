@@ -13,6 +13,8 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerReplyProto;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.Test;
@@ -42,9 +44,10 @@ class PendingPreVotesTest {
 
     @Test
     void aRepeatedRequestOnTheSameConnectionSharesTheResultToo() {
+        var server = Proxies.proxy(RaftServer.class, (_, _, _) -> RaftPeerId.valueOf("voter"));
         var channel =
                 new EmbeddedChannel(
-                        new RpcHandler(null, new ChannelTls(NodeTls.off()), work::add, preVotes));
+                        new RpcHandler(server, new ChannelTls(NodeTls.off()), work::add, preVotes));
         var message = RaftNettyServerRequestProto.newBuilder();
         channel.writeInbound(message.setRequestVoteRequest(request("a", 1, 10)).build());
         channel.writeInbound(message.setRequestVoteRequest(request("a", 1, 11)).build());
@@ -78,6 +81,7 @@ class PendingPreVotesTest {
                 .setServerRequest(
                         RaftRpcRequestProto.newBuilder()
                                 .setRequestorId(ByteString.copyFromUtf8(candidate))
+                                .setReplyId(ByteString.copyFromUtf8("voter"))
                                 .setCallId(callId))
                 .setCandidateTerm(term)
                 .setPreVote(true)

@@ -25,7 +25,6 @@ import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.SimpleChannelInboundHandler;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.apache.ratis.util.IOUtils;
-import org.apache.ratis.util.NetUtils;
 import org.apache.ratis.util.NettyUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +48,7 @@ public final class PeerConnection implements Closeable {
     PeerConnection(RaftPeer peer, EventLoopGroup loops, ChannelTls tls) throws IOException {
         this.peer = peer;
         this.tls = tls;
+        var address = PeerAddresses.SYSTEM.resolve(peer.getAddress(), RpcChannels.RPC_TIMEOUT);
         ChannelFuture connecting =
                 new Bootstrap()
                         .group(loops)
@@ -57,7 +57,7 @@ public final class PeerConnection implements Closeable {
                                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                 (int) RpcChannels.RPC_TIMEOUT.toMillis())
                         .handler(new Initializer())
-                        .connect(NetUtils.createSocketAddr(peer.getAddress()));
+                        .connect(address);
         channel = connecting.channel();
         try {
             connecting.await();

@@ -3,6 +3,8 @@ package io.gantry.control.kernel.raft.transport;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
@@ -11,6 +13,7 @@ import org.apache.ratis.proto.netty.NettyProtos.RaftNettyExceptionReplyProto;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerReplyProto;
 import org.apache.ratis.proto.netty.NettyProtos.RaftNettyServerRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelFutureListener;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.SimpleChannelInboundHandler;
 import org.apache.ratis.util.IOUtils;
@@ -29,6 +32,11 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // Netty reports failures to the pipeline.
 final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerRequestProto> {
     private static final Logger log = LoggerFactory.getLogger(RpcHandler.class);
+
+    /** Senders retry at once, each time with a new handshake. */
+    private static final long REJECT_DELAY_MILLIS = 100;
+
+    private static final AtomicLong LAST_WARNING_MINUTE = new AtomicLong();
 
     private interface Answer {
         void addTo(RaftNettyServerReplyProto.Builder reply) throws IOException;
@@ -60,6 +68,14 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
             return;
         }
         RaftRpcRequestProto header = header(request);
+        if (!header.getReplyId().equals(server.getId().toByteString())) {
+            context.executor()
+                    .schedule(
+                            () -> rejectMisdirected(context, header),
+                            REJECT_DELAY_MILLIS,
+                            TimeUnit.MILLISECONDS);
+            return;
+        }
         if (last == null && request.getRaftClientRequest().hasStaleRead()) {
             serve(context, header, reply -> dispatch(request, reply));
             return;
@@ -78,6 +94,29 @@ final class RpcHandler extends SimpleChannelInboundHandler<RaftNettyServerReques
             answer = reply -> dispatch(request, reply);
         }
         last = before.whenCompleteAsync((_, _) -> serve(context, header, answer), blocking);
+    }
+
+    /**
+     * Ratis does not validate the recipient, so a node that has taken over another's address would
+     * count twice towards a quorum. Closing makes the sender resolve the name again.
+     */
+    private void rejectMisdirected(ChannelHandlerContext context, RaftRpcRequestProto header) {
+        var cause =
+                new IOException(
+                        "the address of %.64s leads to %s"
+                                .formatted(header.getReplyId().toStringUtf8(), server.getId()));
+        long minute = TimeUnit.MILLISECONDS.toMinutes(System.currentTimeMillis());
+        if (LAST_WARNING_MINUTE.getAndSet(minute) != minute) {
+            log.atWarn()
+                    .addKeyValue("from", context.channel().remoteAddress())
+                    .addKeyValue("cause", cause.getMessage())
+                    .log("rejected a Raft request for another node");
+        }
+        context.writeAndFlush(
+                        RaftNettyServerReplyProto.newBuilder()
+                                .setExceptionReply(failure(header, cause))
+                                .build())
+                .addListener(ChannelFutureListener.CLOSE);
     }
 
     private void serve(ChannelHandlerContext context, RaftRpcRequestProto header, Answer answer) {
