@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.time.Await;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -83,7 +84,7 @@ class PeerAddressesTest {
     void anIpAddressNeedsNoLookup() throws Exception {
         assertThat(PeerAddresses.SYSTEM.resolve("127.0.0.2:8701", Duration.ZERO)).isEqualTo(FIRST);
         assertThat(PeerAddresses.SYSTEM.resolve("[::1]:8701", Duration.ZERO))
-                .isEqualTo(new InetSocketAddress("::1", 8701));
+                .isEqualTo(new InetSocketAddress(InetAddress.ofLiteral("::1"), 8701));
     }
 
     private void refreshUntilLookup(int number) {
