@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +18,18 @@ public final class Main {
     public static void main(String[] arguments) {
         // Formatted numbers are in stored keys, so their digits must be the same on all nodes.
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
+        applyNegativeDnsTtl();
         Callable<Integer> part = part(arguments);
         System.exit(
                 part == null ? GantryCommand.commandLine(arguments).execute(arguments) : run(part));
+    }
+
+    /** The JDK's {@code java.security} file would override this flag with ten seconds. */
+    static void applyNegativeDnsTtl() {
+        String seconds = System.getProperty("sun.net.inetaddr.negative.ttl");
+        if (seconds != null) {
+            Security.setProperty("networkaddress.cache.negative.ttl", seconds);
+        }
     }
 
     /**
