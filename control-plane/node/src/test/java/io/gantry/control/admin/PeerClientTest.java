@@ -45,13 +45,10 @@ class PeerClientTest {
     }
 
     @Test
-    void aMemberIsCalledAtItsLastKnownAddress() throws Exception {
+    void aMemberIsCalledAtTheAddressThatRaftResolves() throws Exception {
         var member = new Peer("n2", "member.test", 8700);
         try (var client = new PeerClient(NodeTls.off(), "")) {
             StaticResolution.put(member.host(), "127.0.0.2");
-            assertThat(client.memberUri(member, "/a")).hasToString("http://127.0.0.2:8700/a");
-            // The JVM rejects this host without a DNS query.
-            StaticResolution.put(member.host(), "[");
             assertThat(client.memberUri(member, "/a")).hasToString("http://127.0.0.2:8700/a");
         }
     }

@@ -39,7 +39,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Connects {@link RaftTransport} to Ratis' Netty transport, which feature level 1 uses. */
+/**
+ * Connects {@link RaftTransport} to peers, including Ratis' Netty transport, which feature level 1
+ * uses.
+ */
 class WireCompatibilityTest {
     private final CertificateAuthority authority = CertificateAuthority.generate(Instant.now());
     private final int ourPort = TestPorts.reserve();
@@ -89,6 +92,7 @@ class WireCompatibilityTest {
     @Test
     void aSnapshotForANodeThatIsDownFailsAfterAPause() throws Exception {
         try (RaftServerRpc ours = transport("ours", ourPort, authority, TlsMode.OFF)) {
+            ours.start();
             var down = Group.peer(new RaftConfig.Peer("down", "127.0.0.1", otherPort));
             ours.addRaftPeers(List.of(down));
             var request =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.time.Await;
+import io.gantry.common.time.VirtualTime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class PeerAddressesTest {
     private static final String NAME = "n2:8701";
@@ -22,12 +24,14 @@ class PeerAddressesTest {
 
     private volatile CompletableFuture<InetSocketAddress> answer = new CompletableFuture<>();
     private final AtomicInteger lookups = new AtomicInteger();
+    private final VirtualTime time = new VirtualTime();
     private final PeerAddresses addresses =
             new PeerAddresses(
                     _ -> {
                         lookups.incrementAndGet();
                         return answer.join();
-                    });
+                    },
+                    time);
 
     @AfterEach
     void endLookups() {
@@ -64,7 +68,7 @@ class PeerAddressesTest {
         for (int i = 0; i < 5; i++) {
             assertThatThrownBy(() -> addresses.resolve(NAME, Duration.ofMillis(10)))
                     .isInstanceOf(UnknownHostException.class)
-                    .hasMessage("n2:8701 has not been resolved yet");
+                    .hasMessage("cannot resolve n2:8701");
         }
         assertThat(lookups).hasValue(1);
     }
@@ -74,10 +78,24 @@ class PeerAddressesTest {
         answer.complete(FAILED);
         assertThatThrownBy(() -> addresses.resolve(NAME, TIMEOUT))
                 .isInstanceOf(UnknownHostException.class)
-                .hasMessage(NAME);
+                .hasMessage("cannot resolve n2:8701");
 
         answer = CompletableFuture.completedFuture(FIRST);
         assertThat(addresses.resolve(NAME, TIMEOUT)).isEqualTo(FIRST);
+    }
+
+    @Test
+    @Timeout(60)
+    void aNameThatNeverResolvesStopsDelayingCallers() {
+        var day = Duration.ofDays(1);
+        answer.complete(FAILED);
+        assertThatThrownBy(() -> addresses.resolve(NAME, day))
+                .isInstanceOf(UnknownHostException.class);
+
+        time.advance(day);
+        answer = new CompletableFuture<>();
+        assertThatThrownBy(() -> addresses.resolve(NAME, day))
+                .isInstanceOf(UnknownHostException.class);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.gantry.control.kernel.raft.transport;
 
+import io.gantry.common.time.Clock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -24,7 +25,8 @@ import org.apache.ratis.util.NetUtils;
  */
 public final class PeerAddresses {
     /** One for the process, like the JVM's DNS cache behind it. */
-    public static final PeerAddresses SYSTEM = new PeerAddresses(NetUtils::createSocketAddr);
+    public static final PeerAddresses SYSTEM =
+            new PeerAddresses(NetUtils::createSocketAddr, Clock.system());
 
     /** The latest lookup of a name, and when the first one began. */
     private record Lookup(CompletableFuture<?> done, long firstStartNanos) {}
@@ -35,11 +37,13 @@ public final class PeerAddresses {
                     Thread.ofPlatform().daemon().name("raft-resolver-", 0).factory());
 
     private final Function<String, InetSocketAddress> resolver;
+    private final Clock clock;
     private final Map<String, InetSocketAddress> known = new ConcurrentHashMap<>();
     private final Map<String, Lookup> lookups = new ConcurrentHashMap<>();
 
     /** The resolver may block; it returns an unresolved address if the lookup fails. */
-    PeerAddresses(Function<String, InetSocketAddress> resolver) {
+    PeerAddresses(Function<String, InetSocketAddress> resolver, Clock clock) {
+        this.clock = clock;
         this.resolver = resolver;
     }
 
@@ -64,9 +68,13 @@ public final class PeerAddresses {
         }
         InetSocketAddress resolved = known.get(address);
         if (resolved == null) {
-            throw new UnknownHostException(address);
+            throw unresolved(address);
         }
         return resolved;
+    }
+
+    private static UnknownHostException unresolved(String address) {
+        return new UnknownHostException("cannot resolve " + address);
     }
 
     private static boolean isLiteral(String address) {
@@ -84,7 +92,7 @@ public final class PeerAddresses {
                     }
                     return new Lookup(
                             CompletableFuture.runAsync(() -> lookUp(address), threads),
-                            last == null ? System.nanoTime() : last.firstStartNanos());
+                            last == null ? clock.nanoTime() : last.firstStartNanos());
                 });
     }
 
@@ -95,12 +103,12 @@ public final class PeerAddresses {
         }
     }
 
-    private static void await(Lookup lookup, String address, Duration timeout) throws IOException {
+    private void await(Lookup lookup, String address, Duration timeout) throws IOException {
         try {
-            long elapsed = System.nanoTime() - lookup.firstStartNanos();
+            long elapsed = clock.nanoTime() - lookup.firstStartNanos();
             var _ = lookup.done().get(timeout.toNanos() - elapsed, TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
-            throw new UnknownHostException(address + " has not been resolved yet");
+            throw unresolved(address);
         } catch (ExecutionException failed) {
             throw IOUtils.toIOException(failed);
         } catch (InterruptedException interrupted) {

@@ -127,9 +127,8 @@ public final class RaftTransport extends RaftServerRpcWithProxy<PeerConnection, 
     }
 
     /**
-     * Ratis would resend an unreadable or corrupt snapshot endlessly and without a pause; it
-     * reports the former as an unchecked exception. Throwing leaves the retries to {@link
-     * RestartingAppender}.
+     * Ratis would resend an unreadable or corrupt snapshot endlessly; it reports the former as an
+     * unchecked exception. Throwing leaves the retries to {@link RestartingAppender}.
      */
     @Override
     public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {
