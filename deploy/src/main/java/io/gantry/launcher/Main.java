@@ -24,7 +24,10 @@ public final class Main {
                 part == null ? GantryCommand.commandLine(arguments).execute(arguments) : run(part));
     }
 
-    /** The JDK's {@code java.security} file would override this flag with ten seconds. */
+    /**
+     * The JDK's {@code java.security} file would override this flag with ten seconds. Must run
+     * before the first lookup.
+     */
     static void applyNegativeDnsTtl() {
         String seconds = System.getProperty("sun.net.inetaddr.negative.ttl");
         if (seconds != null) {

@@ -3,10 +3,12 @@ package io.gantry.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gantry.launcher.local.Distribution;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,11 +18,11 @@ class DnsCacheTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"control-plane", "worker"})
-    void aFailedLookupIsCachedForOneSecond(String process) throws Exception {
+    void aFailedLookupIsCachedForAtMostOneSecond(String process) throws Exception {
         Path output = directory.resolve("output");
         Process jvm =
                 new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                Distribution.java().toString(),
                                 "@src/main/dist/jvm/" + process + ".args",
                                 "-Djdk.net.hosts.file="
                                         + Files.createFile(directory.resolve("hosts")),
@@ -30,7 +32,11 @@ class DnsCacheTest {
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())
                         .start();
-        jvm.waitFor();
+        try {
+            assertThat(jvm.waitFor(Duration.ofMinutes(2))).isTrue();
+        } finally {
+            jvm.destroyForcibly();
+        }
 
         assertThat(output).content().contains("n2.test/127.0.0.2");
     }
