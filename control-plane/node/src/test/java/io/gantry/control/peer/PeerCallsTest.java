@@ -14,6 +14,7 @@ import io.gantry.control.kernel.state.InstallationIdentity;
 import io.gantry.control.kernel.tls.NodeTls;
 import io.gantry.control.operator.OperatorRefused;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
@@ -67,7 +68,8 @@ class PeerCallsTest {
 
     /** The body as it is sent, from a server that echoes it. */
     private JsonNode requestTo(String recipient) throws IOException {
-        var server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        var server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext(
                 "/",
                 exchange -> {
