@@ -153,7 +153,8 @@ public final class BoundedTransport implements InvocationHandler {
             try (response) {
                 InputStream body = response.getBody();
                 byte[] content = body == null ? new byte[0] : body.readAllBytes();
-                return new Whole(response.getStatusCode(), response.getHeaders(), content);
+                int status = DockerErrors.normalizeStatus(response.getStatusCode(), content);
+                return new Whole(status, response.getHeaders(), content);
             }
         }
 

@@ -8,6 +8,7 @@ import com.github.dockerjava.api.exception.DockerException;
 import io.gantry.worker.core.AgentEvent.Stage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,8 @@ public final class DockerErrors {
     private static final Pattern STATUS = Pattern.compile("Status \\d+: (.*)", Pattern.DOTALL);
     private static final Pattern PORT_TAKEN =
             Pattern.compile("port is already allocated|address already in use");
+    private static final Set<String> REMOVED_CAUSES =
+            Set.of("no such container", "container has already been removed");
 
     private DockerErrors() {}
 
@@ -74,6 +77,18 @@ public final class DockerErrors {
             return message.isTextual() ? message.asText().strip() : null;
         } catch (JsonProcessingException plainText) {
             return null;
+        }
+    }
+
+    /** Maps to 404 the 500 with which Podman reports a container removed during the request. */
+    static int normalizeStatus(int status, byte[] body) {
+        if (status != 500) {
+            return status;
+        }
+        try {
+            return REMOVED_CAUSES.contains(JSON.readTree(body).path("cause").asText()) ? 404 : 500;
+        } catch (IOException notJson) {
+            return status;
         }
     }
 
