@@ -8,6 +8,7 @@ import io.gantry.common.acs.AwsEndpoints;
 import io.gantry.common.disk.DirectoryCheck;
 import io.gantry.common.disk.DiskException;
 import io.gantry.common.http.CaBundle;
+import io.gantry.common.http.SystemResolver;
 import io.gantry.common.model.FileSystemKey;
 import io.gantry.common.time.Clock;
 import io.gantry.common.time.LoopThread;
@@ -96,13 +97,15 @@ public final class WorkerAgent implements AutoCloseable {
 
     private final LoopThread loop = new LoopThread("worker");
     private final Vertx vertx =
-            Vertx.vertx(
-                    new VertxOptions()
-                            .setEventLoopPoolSize(1)
-                            .setWorkerPoolSize(1)
-                            // A stack trace each second would slow an overloaded host further.
-                            .setBlockedThreadCheckInterval(10_000)
-                            .setInternalBlockingPoolSize(1));
+            SystemResolver.install(
+                    Vertx.vertx(
+                            new VertxOptions()
+                                    .setEventLoopPoolSize(1)
+                                    .setWorkerPoolSize(1)
+                                    // A stack trace each second would slow an overloaded host
+                                    // further.
+                                    .setBlockedThreadCheckInterval(10_000)
+                                    .setInternalBlockingPoolSize(1)));
     private final VertxTransport transport;
 
     /** Has its own connections, so that logs never delay state reports. */

@@ -1,4 +1,4 @@
-/** Calls to whoever speaks HTTP. */
+/** What HTTP clients share: trusted authorities and name resolution. */
 @NullMarked
 package io.gantry.common.http;
 

@@ -5,6 +5,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.http.UpgradeRejectedException;
 import io.vertx.core.http.WebSocket;
@@ -28,9 +29,11 @@ public final class VertxTransport implements Transport, AutoCloseable {
     /** Uses the event loops of {@code vertx}. */
     public VertxTransport(Vertx vertx, CaBundle authorities) {
         http =
-                vertx.createHttpClient(
+                NodeHttpClients.create(
+                        vertx,
                         VertxTrust.configure(new HttpClientOptions(), authorities)
-                                .setConnectTimeout(CONNECT_TIMEOUT_MILLIS));
+                                .setConnectTimeout(CONNECT_TIMEOUT_MILLIS),
+                        new PoolOptions());
         sockets =
                 vertx.createWebSocketClient(
                         VertxTrust.configure(new WebSocketClientOptions(), authorities)

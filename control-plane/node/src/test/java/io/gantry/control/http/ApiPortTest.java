@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gantry.common.http.CaBundle;
+import io.gantry.common.http.SystemResolver;
 import io.gantry.common.time.Clock;
 import io.gantry.common.wire.Authentication;
 import io.gantry.common.wire.Dispatcher;
@@ -18,6 +19,7 @@ import io.gantry.control.metrics.Metrics;
 import io.gantry.control.operator.OperatorApi;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClientOptions;
+import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -91,6 +93,13 @@ final class ApiPortTest {
     void close() {
         vertx.close().await();
         threads.close();
+    }
+
+    @Test
+    void theNamesOfPeersGoToTheSystemResolver() {
+        vertx = HttpServer.newVertx();
+        assertThat(((VertxInternal) vertx).nameResolver().nettyAddressResolverGroup())
+                .isInstanceOf(SystemResolver.class);
     }
 
     private HttpResponse<String> get(

@@ -1,5 +1,6 @@
 package io.gantry.control.http;
 
+import io.gantry.common.http.SystemResolver;
 import io.gantry.common.wire.Dispatcher;
 import io.gantry.common.wire.HttpReply;
 import io.gantry.common.wire.HttpRequest;
@@ -198,7 +199,8 @@ public final class HttpServer implements AutoCloseable {
 
     /** Creates the Vert.x that one server needs. */
     public static Vertx newVertx() {
-        return AcceptHooks.newVertx(new VertxOptions().setEventLoopPoolSize(EVENT_LOOPS));
+        return SystemResolver.install(
+                AcceptHooks.newVertx(new VertxOptions().setEventLoopPoolSize(EVENT_LOOPS)));
     }
 
     public int port() {

@@ -1,6 +1,7 @@
 package io.gantry.worker.endpoints.http;
 
 import io.gantry.common.acs.AwsEndpoints;
+import io.gantry.worker.session.NodeHttpClients;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -46,7 +47,8 @@ public final class ApiRelay {
     public ApiRelay(Vertx vertx, HttpClientOptions options, List<URI> nodes) {
         this.nodes = nodes;
         client =
-                vertx.createHttpClient(
+                NodeHttpClients.create(
+                        vertx,
                         options.setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
                                 .setMaxChunkSize(MAX_CHUNK_BYTES),
                         new PoolOptions()

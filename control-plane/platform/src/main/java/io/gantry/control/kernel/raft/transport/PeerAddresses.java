@@ -1,16 +1,16 @@
 package io.gantry.control.kernel.raft.transport;
 
+import io.gantry.common.http.BackgroundLookups;
 import io.gantry.common.time.Clock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -28,18 +28,11 @@ public final class PeerAddresses {
     public static final PeerAddresses SYSTEM =
             new PeerAddresses(NetUtils::createSocketAddr, Clock.system());
 
-    /** The latest lookup of a name, and when the first one began. */
-    private record Lookup(CompletableFuture<?> done, long firstStartNanos) {}
-
-    /** Not virtual threads, whose carriers a lookup would block in native code. */
-    private final Executor threads =
-            Executors.newCachedThreadPool(
-                    Thread.ofPlatform().daemon().name("raft-resolver-", 0).factory());
-
     private final Function<String, InetSocketAddress> resolver;
     private final Clock clock;
-    private final Map<String, InetSocketAddress> known = new ConcurrentHashMap<>();
-    private final Map<String, Lookup> lookups = new ConcurrentHashMap<>();
+    private final BackgroundLookups<InetSocketAddress> lookups =
+            new BackgroundLookups<>(this::lookUp);
+    private final Map<String, Long> firstStartNanos = new ConcurrentHashMap<>();
 
     /** The resolver may block; it returns an unresolved address if the lookup fails. */
     PeerAddresses(Function<String, InetSocketAddress> resolver, Clock clock) {
@@ -62,11 +55,11 @@ public final class PeerAddresses {
         if (isLiteral(address)) {
             return resolver.apply(address);
         }
-        Lookup lookup = startLookup(address);
-        if (!known.containsKey(address)) {
+        CompletableFuture<?> lookup = startLookup(address);
+        if (lookups.lastKnown(address) == null) {
             await(lookup, address, timeout);
         }
-        InetSocketAddress resolved = known.get(address);
+        InetSocketAddress resolved = lookups.lastKnown(address);
         if (resolved == null) {
             throw unresolved(address);
         }
@@ -83,30 +76,24 @@ public final class PeerAddresses {
                 != null;
     }
 
-    private Lookup startLookup(String address) {
-        return lookups.compute(
-                address,
-                (_, last) -> {
-                    if (last != null && !last.done().isDone()) {
-                        return last;
-                    }
-                    return new Lookup(
-                            CompletableFuture.runAsync(() -> lookUp(address), threads),
-                            last == null ? clock.nanoTime() : last.firstStartNanos());
-                });
+    private CompletableFuture<?> startLookup(String address) {
+        firstStartNanos.putIfAbsent(address, clock.nanoTime());
+        return lookups.refresh(address);
     }
 
-    private void lookUp(String address) {
+    private InetSocketAddress lookUp(String address) throws UnknownHostException {
         InetSocketAddress result = resolver.apply(address);
-        if (!result.isUnresolved()) {
-            known.put(address, result);
+        if (result.isUnresolved()) {
+            throw unresolved(address);
         }
+        return result;
     }
 
-    private void await(Lookup lookup, String address, Duration timeout) throws IOException {
+    private void await(CompletableFuture<?> lookup, String address, Duration timeout)
+            throws IOException {
         try {
-            long elapsed = clock.nanoTime() - lookup.firstStartNanos();
-            var _ = lookup.done().get(timeout.toNanos() - elapsed, TimeUnit.NANOSECONDS);
+            long elapsed = clock.nanoTime() - Objects.requireNonNull(firstStartNanos.get(address));
+            var _ = lookup.get(timeout.toNanos() - elapsed, TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
             throw unresolved(address);
         } catch (ExecutionException failed) {
