@@ -123,7 +123,8 @@ public final class TestNode {
                 dnsDomain,
                 MachineProvider.NONE,
                 EngineSettings.DEFAULT,
-                new VirtualTime());
+                new VirtualTime(),
+                Release.OWN.level());
     }
 
     /** A node whose Auto Scaling groups get machines. */
@@ -133,7 +134,26 @@ public final class TestNode {
 
     /** The same with engines for queues and tables. */
     public TestNode(State state, MachineProvider machines, EngineSettings engines) {
-        this(state, NodeContext.Storage.inMemory(), null, machines, engines, new VirtualTime());
+        this(
+                state,
+                NodeContext.Storage.inMemory(),
+                null,
+                machines,
+                engines,
+                new VirtualTime(),
+                Release.OWN.level());
+    }
+
+    /** A new installation whose other nodes know only an earlier feature level. */
+    public static TestNode atLevel(int level) {
+        return new TestNode(
+                State.EMPTY,
+                NodeContext.Storage.inMemory(),
+                null,
+                MachineProvider.NONE,
+                EngineSettings.DEFAULT,
+                new VirtualTime(),
+                level);
     }
 
     private TestNode(
@@ -142,7 +162,8 @@ public final class TestNode {
             String dnsDomain,
             MachineProvider machines,
             EngineSettings engines,
-            VirtualTime time) {
+            VirtualTime time,
+            int commonLevel) {
         this.engines = engines;
         this.time = time;
         tls = new NodeTls("n1", List.of("n1.nodes.test"), time);
@@ -175,7 +196,7 @@ public final class TestNode {
                 NodeLogic.start(
                         context,
                         time,
-                        () -> CompletableFuture.completedFuture(Release.OWN.level()),
+                        () -> CompletableFuture.completedFuture(commonLevel),
                         new NodeLogic.Choices(
                                 () -> identity,
                                 Policy.DEFAULT.withSelectiveFencing(true),
@@ -359,7 +380,8 @@ public final class TestNode {
                         null,
                         machines,
                         engines,
-                        new VirtualTime(time.nowMillis() + outage.toMillis()));
+                        new VirtualTime(time.nowMillis() + outage.toMillis()),
+                        Release.OWN.level());
         next.context.keyring().merge(context.keyring().merge(List.of()));
         return next;
     }

@@ -2,6 +2,8 @@ package io.gantry.control.metrics;
 
 import io.gantry.common.time.Clock;
 import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.resource.ResourceCommands.PatchResource;
+import io.gantry.control.kernel.resource.ResourceCommands.PutResource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.services.ecs.core.command.EcsReply;
@@ -51,7 +53,8 @@ public final class MeteredLog implements CommandLog {
     private static Command asked(Command command) {
         return switch (command) {
             case Command.Within(_, var meant) -> asked(meant);
-            case Command.Idempotent(_, var meant) -> meant;
+            case Command.Idempotent(_, var meant) -> asked(meant);
+            case PatchResource(var row, _) -> new PutResource(row);
             default -> command;
         };
     }

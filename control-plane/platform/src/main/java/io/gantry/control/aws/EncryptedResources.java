@@ -119,19 +119,21 @@ public final class EncryptedResources<M extends EncryptedValues.Owner> {
                         (version, value) ->
                                 added.addAll(newValue(state, valueId(row, version), value)));
         Resource<M> old = type.find(state, row.id());
-        if (old != null
-                && old.version() == row.version()
-                && state.level() >= VersionHistory.LEVEL) {
-            Command append = VersionHistory.Append.between(old, row, added);
-            if (append != null) {
-                return append;
-            }
+        if (old == null || old.version() != row.version() || state.level() < VersionHistory.LEVEL) {
+            return Command.Atomic.of(
+                    List.of(updateValues(row, added), new ResourceCommands.PutResource(row)));
         }
-        return Command.Atomic.of(
-                List.of(
-                        new EncryptedValues.UpdateValues(
-                                type.reference(row.id()), added, row.model().versionIds()),
-                        new ResourceCommands.PutResource(row)));
+        Command append = VersionHistory.Append.between(old, row, added);
+        if (append != null) {
+            return append;
+        }
+        Command values = EncryptedValues.ReplaceValues.of(updateValues(row, added), state);
+        return Command.Atomic.of(List.of(values, new ResourceCommands.PutResource(row)));
+    }
+
+    private EncryptedValues.UpdateValues updateValues(Resource<M> row, List<Value> added) {
+        return new EncryptedValues.UpdateValues(
+                type.reference(row.id()), added, row.model().versionIds());
     }
 
     private boolean changedSince(Resource<M> proposed) {

@@ -13,6 +13,7 @@ import io.gantry.control.aws.metric.NodeMetrics;
 import io.gantry.control.kernel.blob.BlobStore;
 import io.gantry.control.kernel.blob.MemoryBlobStore;
 import io.gantry.control.kernel.log.CommandLog;
+import io.gantry.control.kernel.log.PatchingLog;
 import io.gantry.control.kernel.log.Replica;
 import io.gantry.control.live.LiveStore;
 import java.util.concurrent.Executor;
@@ -39,7 +40,7 @@ public record NodeContext(
         Keyring keyring,
         NodeCalls calls,
         NodeMetrics metrics) {
-    /** A node whose calls and metrics are bound later, or never. */
+    /** A node whose calls and metrics are bound later, or never. Its log patches long lists. */
     public NodeContext(
             String node,
             CommandLog commands,
@@ -54,7 +55,7 @@ public record NodeContext(
             Keyring keyring) {
         this(
                 node,
-                commands,
+                new PatchingLog(commands, replica::state),
                 replica,
                 live,
                 clock,

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,15 @@ public final class EncryptedValues {
     /** Adds values, and removes those of the owner's versions that are not in {@code kept}. */
     public record UpdateValues(String owner, List<Value> added, List<String> kept)
             implements Command {}
+
+    /** Adds values and removes those of the given ids, without naming the ones that stay. */
+    public record ReplaceValues(List<Value> added, List<String> removed) implements Command {
+        /** The equivalent of an update for as long as the owner is as in {@code state}. */
+        public static ReplaceValues of(UpdateValues update, View state) {
+            return new ReplaceValues(
+                    update.added(), obsolete(state, update).stream().map(Value::id).toList());
+        }
+    }
 
     /** Stores the only value of an owner, unless it exists. */
     public record CreateValue(String owner, Value value) implements Command {}
@@ -78,6 +88,11 @@ public final class EncryptedValues {
                         VersionHistory.Append::apply)
                 .command("encrypted.create", 3, CreateValue.class, EncryptedValues::create)
                 .command("encrypted.reencrypt", 2, Reencrypt.class, EncryptedValues::reencrypt)
+                .command(
+                        "encrypted.replace",
+                        VersionHistory.LEVEL,
+                        ReplaceValues.class,
+                        EncryptedValues::replaceById)
                 .command("encrypted.update", 2, UpdateValues.class, EncryptedValues::update);
     }
 
@@ -149,17 +164,27 @@ public final class EncryptedValues {
     }
 
     private static Reply update(Tx tx, UpdateValues update) {
+        return replace(tx, obsolete(tx, update), update.added());
+    }
+
+    private static Reply replaceById(Tx tx, ReplaceValues replace) {
+        List<Value> removed =
+                replace.removed().stream()
+                        .flatMap(id -> Stream.ofNullable(tx.get(TABLE, id)))
+                        .toList();
+        return replace(tx, removed, replace.added());
+    }
+
+    private static List<Value> obsolete(View state, UpdateValues update) {
         String prefix = id(update.owner(), "");
         Set<String> kept =
                 update.kept().stream().map(version -> prefix + version).collect(Collectors.toSet());
-        List<Value> removed =
-                tx.get(TABLE)
-                        .streamFrom(prefix)
-                        .map(Map.Entry::getValue)
-                        .takeWhile(value -> value.id().startsWith(prefix))
-                        .filter(value -> !kept.contains(value.id()))
-                        .toList();
-        return replace(tx, removed, update.added());
+        return state.get(TABLE)
+                .streamFrom(prefix)
+                .map(Map.Entry::getValue)
+                .takeWhile(value -> value.id().startsWith(prefix))
+                .filter(value -> !kept.contains(value.id()))
+                .toList();
     }
 
     static Reply replace(Tx tx, List<Value> removed, List<Value> added) {
