@@ -27,6 +27,10 @@ public final class DataPlaneProcess {
                     "-Xmn12m",
                     "-Xmx512m",
                     "-XX:+UseSerialGC",
+                    // With less inlining, that compiler finishes in half the time.
+                    "-XX:FreqInlineSize=100",
+                    "-XX:MaxInlineLevel=9",
+                    "-XX:InlineSmallCode=1000",
                     "-XX:+UseCompactObjectHeaders",
                     "-XX:+ExitOnOutOfMemoryError",
                     "-XX:TrimNativeHeapInterval=5000",
