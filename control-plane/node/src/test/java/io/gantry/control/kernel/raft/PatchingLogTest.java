@@ -82,14 +82,15 @@ final class PatchingLogTest {
         assertThat(proposed(put, node.log.state())).isSameAs(put);
     }
 
-    /** The codec also calls a record's other getters, which may expect elements. */
+    /** Logged patches stay readable only while no constructor or getter expects elements. */
     @Test
     void theShortenedModelOfEachTypePassesTheCodec() throws ReflectiveOperationException {
         var names = new ArrayList<String>();
         for (Class<?> type : Schema.installed().models().types()) {
             Object model = type.isRecord() ? withLongLists(type) : null;
-            ModelPatch patch = model == null ? null : ModelPatch.between(model, model);
-            if (patch != null) {
+            if (model != null && ModelPatch.appliesTo(model)) {
+                ModelPatch patch = ModelPatch.between(model, model);
+                assertThat(patch).as("a patch of %s", type).isNotNull();
                 var command = new PatchResource(Resource.of("id", patch.model()), patch.omitted());
                 assertThat(LogCodec.encode(decoded(command))).isEqualTo(LogCodec.encode(command));
                 names.add(type.getSimpleName());

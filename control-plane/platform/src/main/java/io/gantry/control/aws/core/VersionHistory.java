@@ -12,7 +12,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds a version to a resource without putting its other versions into the log or the reply.
+ * Adds a version to a resource without putting its other versions into the log or the reply. A
+ * patch would keep them out of the log only, and the state stores each reply for retries.
  *
  * @param <M> the model itself
  * @param <V> the attributes of one version

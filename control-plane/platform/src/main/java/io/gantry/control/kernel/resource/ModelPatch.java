@@ -1,6 +1,5 @@
 package io.gantry.control.kernel.resource;
 
-import io.gantry.common.check.Check;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -14,7 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record model without the list elements that the stored model already has.
+ * A record model without the list elements that the stored model already has. The log stores it, so
+ * a model's constructor must keep accepting shortened lists, also empty ones, in later releases.
  *
  * @param model has only the new and changed elements of the lists that {@code omitted} names
  * @param omitted in ascending position within each list
@@ -161,8 +161,10 @@ public record ModelPatch(Object model, List<Run> omitted) {
             constructor.setAccessible(true);
             return constructor.newInstance(members.toArray());
         } catch (InvocationTargetException rejected) {
-            // A lack of memory on one node must not become a rejection that the others do not make.
-            Check.that(!(rejected.getCause() instanceof VirtualMachineError), rejected);
+            // A failure of one node's JVM must not become a rejection that the others do not make.
+            if (rejected.getCause() instanceof Error error && !(error instanceof AssertionError)) {
+                throw error;
+            }
             return null;
         } catch (ReflectiveOperationException impossible) {
             throw new LinkageError(type.getName(), impossible);
