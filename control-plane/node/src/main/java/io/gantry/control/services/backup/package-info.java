@@ -1,4 +1,4 @@
-/** AWS Backup, for EBS volumes and EFS file systems. */
+/** AWS Backup, for volumes, file systems, DB instances and tables. */
 @NullMarked
 package io.gantry.control.services.backup;
 

@@ -155,7 +155,7 @@ final class TaskOperations {
 
     static Operation<?> volumes(Operation<?> operation) {
         String volume = "volumeConfigurations.managedEBSVolume.";
-        Stream.of("volumeType", "volumeInitializationRate", "iops", "throughput", "roleArn")
+        Stream.of("volumeType", "volumeInitializationRate", "iops", "throughput")
                 .forEach(member -> operation.withoutEffect(volume + member));
         return operation
                 .withoutEffectBecause("Gantry encrypts with its own key", volume + "kmsKeyId")

@@ -44,7 +44,7 @@ public record BackupJobApi(ResourceDrivers drivers) {
                 .on(VAULT)
                 .passesRoles(AwsBackupState.SERVICE_PRINCIPAL)
                 .rejects("LogicallyAirGappedBackupVaultArn")
-                .restricts("ResourceArn", "EBS volumes and EFS file systems")
+                .restricts("ResourceArn", ResourceDrivers.SUPPORTED)
                 .withoutEffect("BackupOptions", "Index", "Lifecycle.MoveToColdStorageAfterDays");
         service.writeVoid(StopBackupJobRequest.class, BackupJobApi::stop);
         service.read(DescribeBackupJobRequest.class, BackupJobApi::describe);

@@ -15,6 +15,7 @@ import io.gantry.control.aws.api.ServiceApi;
 import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.services.backup.core.AwsBackupState;
 import io.gantry.control.services.backup.core.SelectionRow;
+import io.gantry.control.services.backup.resource.ResourceDrivers;
 import java.util.List;
 import java.util.Objects;
 import software.amazon.awssdk.core.SdkPojo;
@@ -78,7 +79,7 @@ public final class SelectionApi {
         validateArns(selection.notResources());
         INVALID.unless(
                 selection.resources().stream().noneMatch(arn -> arn.startsWith("arn:aws:s3:")),
-                "Gantry backs up EBS volumes and EFS file systems, not S3 buckets.");
+                "Gantry backs up " + ResourceDrivers.SUPPORTED + ", not S3 buckets.");
         Conditions conditions =
                 Objects.requireNonNullElse(selection.conditions(), Conditions.builder().build());
         for (List<? extends SdkPojo> list :

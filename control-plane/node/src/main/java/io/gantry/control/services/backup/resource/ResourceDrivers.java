@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The drivers of all supported types. */
 public record ResourceDrivers(List<ResourceDriver> all) {
+    public static final String SUPPORTED =
+            "EBS volumes, EFS file systems, DB instances and DynamoDB tables";
+
     public static ResourceDrivers create(Authorizer authorizer) {
         return new ResourceDrivers(
                 List.of(
@@ -42,10 +45,7 @@ public record ResourceDrivers(List<ResourceDriver> all) {
     public ProtectableResource get(State state, AccountRegion region, String arn) {
         String type = typeOf(arn);
         if (type == null) {
-            throw ResourceDriver.failure(
-                    "Gantry backs up EBS volumes, EFS file systems, DB instances and DynamoDB tables, not "
-                            + arn
-                            + ".");
+            throw ResourceDriver.failure("Gantry backs up " + SUPPORTED + ", not " + arn + ".");
         }
         ProtectableResource resource = ofType(type).find(state, region, arn);
         if (resource == null) {
