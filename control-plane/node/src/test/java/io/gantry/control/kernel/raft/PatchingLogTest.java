@@ -13,6 +13,7 @@ import io.gantry.control.kernel.resource.ResourceCommands.PatchResource;
 import io.gantry.control.kernel.resource.ResourceCommands.PutResource;
 import io.gantry.control.kernel.state.AccountRegion;
 import io.gantry.control.kernel.state.Command;
+import io.gantry.control.kernel.state.RecordConstructors;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.State;
@@ -107,21 +108,16 @@ final class PatchingLogTest {
 
     private static Object withLongLists(Class<?> type) throws ReflectiveOperationException {
         RecordComponent[] components = type.getRecordComponents();
-        var constructor =
-                type.getDeclaredConstructor(
+        return RecordConstructors.canonical(type)
+                .newInstance(
                         Arrays.stream(components)
-                                .map(RecordComponent::getType)
-                                .toArray(Class<?>[]::new));
-        constructor.setAccessible(true);
-        return constructor.newInstance(
-                Arrays.stream(components)
-                        .map(each -> Specimens.of(each.getGenericType(), each.getName()))
-                        .map(
-                                member ->
-                                        member instanceof List<?> list
-                                                ? Collections.nCopies(10, list.getFirst())
-                                                : member)
-                        .toArray());
+                                .map(each -> Specimens.of(each.getGenericType(), each.getName()))
+                                .map(
+                                        member ->
+                                                member instanceof List<?> list
+                                                        ? Collections.nCopies(10, list.getFirst())
+                                                        : member)
+                                .toArray());
     }
 
     private static State recent(List<State> states, Random random) {

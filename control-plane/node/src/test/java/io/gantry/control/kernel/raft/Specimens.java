@@ -9,11 +9,11 @@ import io.gantry.control.kernel.resource.Resource;
 import io.gantry.control.kernel.state.Command;
 import io.gantry.control.kernel.state.Deadline;
 import io.gantry.control.kernel.state.Kinds;
+import io.gantry.control.kernel.state.RecordConstructors;
 import io.gantry.control.kernel.state.Reply;
 import io.gantry.control.kernel.state.Schema;
 import io.gantry.control.kernel.state.Table;
 import io.gantry.control.services.ecs.core.command.DefinitionCommand;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -113,16 +113,11 @@ final class Specimens {
     private static Object record(Class<?> type) {
         RecordComponent[] components = type.getRecordComponents();
         try {
-            Constructor<?> constructor =
-                    type.getDeclaredConstructor(
+            return RecordConstructors.canonical(type)
+                    .newInstance(
                             Arrays.stream(components)
-                                    .map(RecordComponent::getType)
-                                    .toArray(Class<?>[]::new));
-            constructor.setAccessible(true);
-            return constructor.newInstance(
-                    Arrays.stream(components)
-                            .map(each -> of(each.getGenericType(), each.getName()))
-                            .toArray());
+                                    .map(each -> of(each.getGenericType(), each.getName()))
+                                    .toArray());
         } catch (ReflectiveOperationException impossible) {
             throw new LinkageError("cannot make a " + type, impossible);
         }

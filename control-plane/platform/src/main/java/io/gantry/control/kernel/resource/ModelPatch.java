@@ -1,6 +1,6 @@
 package io.gantry.control.kernel.resource;
 
-import java.lang.reflect.Constructor;
+import io.gantry.control.kernel.state.RecordConstructors;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -154,12 +154,8 @@ public record ModelPatch(Object model, List<Run> omitted) {
 
     /** Null if the canonical constructor rejects the members. */
     private static @Nullable Object construct(Class<?> type, List<@Nullable Object> members) {
-        Class<?>[] types =
-                ACCESSORS.get(type).stream().map(Method::getReturnType).toArray(Class<?>[]::new);
         try {
-            Constructor<?> constructor = type.getDeclaredConstructor(types);
-            constructor.setAccessible(true);
-            return constructor.newInstance(members.toArray());
+            return RecordConstructors.canonical(type).newInstance(members.toArray());
         } catch (InvocationTargetException rejected) {
             // A failure of one node's JVM must not become a rejection that the others do not make.
             if (rejected.getCause() instanceof Error error && !(error instanceof AssertionError)) {

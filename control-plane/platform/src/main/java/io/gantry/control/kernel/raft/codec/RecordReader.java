@@ -2,6 +2,7 @@ package io.gantry.control.kernel.raft.codec;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import io.gantry.control.kernel.state.Interned;
+import io.gantry.control.kernel.state.RecordConstructors;
 import io.gantry.control.kernel.state.Schema;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -55,8 +56,7 @@ final class RecordReader extends ValueDeserializer<Object> {
 
     private static MethodHandle maker(Class<?> type) {
         try {
-            Constructor<?> constructor = constructor(type);
-            constructor.setAccessible(true);
+            Constructor<?> constructor = RecordConstructors.canonical(type);
             return MethodHandles.lookup()
                     .unreflectConstructor(constructor)
                     .asSpreader(Object[].class, constructor.getParameterCount())
@@ -64,13 +64,6 @@ final class RecordReader extends ValueDeserializer<Object> {
         } catch (ReflectiveOperationException impossible) {
             throw new LinkageError(type.getName(), impossible);
         }
-    }
-
-    private static Constructor<?> constructor(Class<?> type) throws NoSuchMethodException {
-        return type.getDeclaredConstructor(
-                Stream.of(type.getRecordComponents())
-                        .map(RecordComponent::getType)
-                        .toArray(Class<?>[]::new));
     }
 
     /** Otherwise it is made anew for each row of a snapshot. */
