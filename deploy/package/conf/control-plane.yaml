@@ -118,6 +118,7 @@ data-dir: /var/lib/gantry/control-plane
 #backup-retention: 7d
 
 # Limits; see docs/limits.md. The first four follow the heap; these are their values for 512 MiB.
+# Give all nodes the same state-budget.
 #request-budget: 32m
 #max-connections: 4096
 #max-websockets: 32768
